@@ -31,6 +31,7 @@ python3 "$here/best_responses.py" "$build" "$@"
 python3 "$here/jobs.py" "$build" "$@"
 python3 "$here/sweeps.py" "$build" "$@"
 /usr/bin/python3 "$here/content.py" "$build" "$@"  # with the system's NumPy
+python3 "$here/suspects.py" "$build" "$@"
 python3 "$here/agents.py" "$build" "$@"
 if [ $# -eq 0 ]; then
   python3 "$here/startup.py" "$build"

@@ -26,6 +26,14 @@ export const pages = {
     schema: '<code>nexa.comparison_page/1</code>',
     sections: [{ id: 'variants', link: 'Variants', title: 'Who gains and who loses' }],
   },
+  suspects: {
+    script: 'src/suspects.ts',
+    style: 'src/style/suspects.css',
+    title: 'Suspect nodes',
+    kind: 'Slurm accounting',
+    schema: '<code>nexa.node_suspects/1</code>',
+    sections: [{ id: 'evidence', link: 'Evidence', title: 'Evidence by node', hidden: true }],
+  },
   study: {
     script: 'src/study/main.js',
     style: 'src/style/study.css',

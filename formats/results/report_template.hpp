@@ -13,6 +13,9 @@ extern const std::string_view study_template;
 /// The page of `nexa sim compare` likewise: web/dist/comparison.html.
 extern const std::string_view comparison_template;
 
+/// The page of `nexa node suspects` likewise: web/dist/suspects.html.
+extern const std::string_view suspects_template;
+
 /// Stands in each page where its data go.
 inline constexpr std::string_view data_marker = "@NEXA_REPORT_DATA@";
 

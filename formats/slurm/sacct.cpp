@@ -121,36 +121,21 @@ std::string_view partitions_of_job(std::string_view recorded, std::string_view s
 
 class SacctReader {
  public:
-  SacctReader(TableReader& table, bool strict)
-      : table_(table), columns_(table), rows_(table), strict_(strict) {}
+  SacctReader(TableReader& table, bool strict) : table_(table), columns_(table), strict_(strict) {}
 
   Result<LoggedJobs> read() {
     if (const std::string_view missing = columns_.missing(); !missing.empty()) {
       return table_.error(fmt::format("this output of sacct lacks the column {}", missing),
                           std::string(sacct_advice));
     }
-    const char separator = table_.separator();
-    const bool is_unquoted =
-        separator != ',' && separator != TableReader::fixed_width && !table_.has_quoted_header();
-    if (is_unquoted) {
-      table_.continues_row = [this](auto row, auto line) { return rows_.continues(row, line); };
-    }
-    for (auto more = table_.next(); !more || *more; more = table_.next()) {
-      if (!more) return more.error();
-      const bool is_aligned =
-          is_unquoted ? rows_.realign(table_.fields()) : table_.check_width().has_value();
-      if (!is_aligned && (strict_ || separator == ',')) {
-        return table_.error(table_.check_width().error().message,
-                            "sacct does not quote its fields; keep its separator '|'");
-      }
-      if (!is_aligned) {
-        repair("fields do not match the header: row left out");
-      } else if (const auto column = read_row()) {
-        if (strict_)
-          return table_.error(fmt::format("{} cannot be read", *column), std::string(sacct_advice));
-        repair(fmt::format("{} cannot be read: row left out", *column));
-      }
-    }
+    const auto done = read_sacct_rows(table_, strict_, log_.repairs, [this]() -> Result<void> {
+      const auto column = read_row();
+      if (column && strict_)
+        return table_.error(fmt::format("{} cannot be read", *column), std::string(sacct_advice));
+      if (column) repair(fmt::format("{} cannot be read: row left out", *column));
+      return {};
+    });
+    if (!done) return done.error();
     log_.is_from_slurm = true;
     log_.shows_eligibility = columns_.eligible != TableReader::absent;
     relate_runs(log_);
@@ -373,7 +358,6 @@ class SacctReader {
 
   TableReader& table_;
   SacctColumns columns_;
-  SacctRows rows_;
   bool strict_;
   SubmitOptions no_options_;
   LoggedJobs log_;
@@ -384,9 +368,7 @@ class SacctReader {
 }  // namespace
 
 Result<LoggedJobs> read_sacct(TableReader& table, bool strict) {
-  auto log = SacctReader(table, strict).read();
-  table.continues_row = nullptr;
-  return log;
+  return SacctReader(table, strict).read();
 }
 
 }  // namespace nexa::formats

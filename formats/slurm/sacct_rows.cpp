@@ -111,4 +111,26 @@ bool SacctRows::realign(std::vector<std::string_view>& fields) const {
   return false;
 }
 
+core::Result<void> read_sacct_rows(TableReader& table, bool strict, RepairCounts& repairs,
+                                   const std::function<core::Result<void>()>& read_row) {
+  const SacctRows rows(table);
+  const char separator = table.separator();
+  const bool is_unquoted =
+      separator != ',' && separator != TableReader::fixed_width && !table.has_quoted_header();
+  if (is_unquoted)
+    table.continues_row = [rows](auto row, auto line) { return rows.continues(row, line); };
+  for (auto more = table.next(); !more || *more; more = table.next()) {
+    if (!more) return more.error();
+    if (is_unquoted ? rows.realign(table.fields()) : table.check_width().has_value()) {
+      if (auto done = read_row(); !done) return done;
+    } else if (strict || separator == ',') {
+      return table.error(table.check_width().error().message,
+                         "sacct does not quote its fields; keep its separator '|'");
+    } else {
+      repairs.add("fields do not match the header: row left out", table.line());
+    }
+  }
+  return {};
+}
+
 }  // namespace nexa::formats

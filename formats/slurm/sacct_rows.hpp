@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string_view>
 #include <vector>
 
+#include "formats/records/logged_jobs.hpp"
 #include "formats/records/table_reader.hpp"
 
 namespace nexa::formats {
@@ -34,5 +36,10 @@ class SacctRows {
   std::size_t id_column_;
   std::size_t first_text_;
 };
+
+/// Calls `read_row` for each row whose fields match the header. Others are counted in `repairs`, or
+/// are an error if `strict`.
+core::Result<void> read_sacct_rows(TableReader& table, bool strict, RepairCounts& repairs,
+                                   const std::function<core::Result<void>()>& read_row);
 
 }  // namespace nexa::formats

@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "base/os/text_source.hpp"
+#include "formats/slurm/sacct_outcomes.hpp"
 #include "formats/traces/workload_file.hpp"
+#include "validator/evidence/node_ranking.hpp"
 
 namespace {
 
@@ -36,11 +38,20 @@ void read_bytes(std::string_view bytes, bool strict) {
   file->log ? check(*file->log) : require(!file->swf.jobs.empty());
 }
 
+void rank_nodes_in(std::string_view bytes) {
+  auto text = nexa::base::open_text(nexa::base::memory_bytes(bytes, "fuzz.txt"));
+  const auto found = text ? nexa::formats::read_sacct_outcomes(std::move(*text)) : text.error();
+  if (!found) return require(!found.error().message.empty());
+  if (found->nodes.size() > 1000) return;
+  for (const auto& node : rank_nodes(found->record).nodes) require(node.score >= 0);
+}
+
 }  // namespace
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   for (const bool strict : {false, true}) read_bytes(bytes, strict);
+  rank_nodes_in(bytes);
   return 0;
 }

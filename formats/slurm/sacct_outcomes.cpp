@@ -1,0 +1,211 @@
+#include "formats/slurm/sacct_outcomes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <optional>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+#include "base/text/loose_text.hpp"
+#include "base/text/name_list.hpp"
+#include "formats/slurm/sacct_rows.hpp"
+#include "formats/slurm/slurm_values.hpp"
+
+namespace nexa::formats {
+namespace {
+
+constexpr std::size_t most_outcome_nodes = 200'000;
+constexpr std::size_t most_allocated_nodes = 500'000'000;
+
+/// sacct cuts a long state short with a plus, and adds who has cancelled a job.
+template <class... Names>
+bool is_state(std::string_view state, Names... names) {
+  const bool is_cut = state.size() > 3 && state.ends_with('+');
+  state = state.substr(0, state.find_first_of(" +"));
+  return ((is_cut ? std::string_view(names).starts_with(state) : state == names) || ...);
+}
+
+class OutcomeReader {
+ public:
+  explicit OutcomeReader(TableReader& table) : table_(table) {}
+
+  core::Result<SacctOutcomes> read() {
+    const std::string advice = fmt::format(
+        "export the jobs with 'sacct --allusers --duplicates --parsable2 --starttime=now-30days "
+        "--format={}'",
+        outcome_columns);
+    for (const auto& [column, name] : {std::pair(id_, "JobID"),
+                                       {node_list_, "NodeList"},
+                                       {user_, "User"},
+                                       {state_, "State"},
+                                       {start_, "Start"},
+                                       {std::min({elapsed_, elapsed_s_, end_}), "Elapsed"}}) {
+      if (column == TableReader::absent)
+        return table_.error(fmt::format("the header lacks the column {}", name), advice);
+    }
+    const auto done =
+        read_sacct_rows(table_, false, found_.repairs, [this]() -> core::Result<void> {
+          if (table_[id_].starts_with("JobID")) return {};
+          if (const auto column = read_row()) {
+            found_.repairs.add(fmt::format("{} cannot be read: row left out", *column),
+                               table_.line());
+          }
+          return check_extent();
+        });
+    if (!done) return done.error();
+    found_.record.nodes = static_cast<std::uint32_t>(found_.nodes.size());
+    found_.has_names = name_ != TableReader::absent;
+    return std::move(found_);
+  }
+
+ private:
+  using Numbers = std::unordered_map<std::string, std::uint32_t>;
+
+  static std::uint32_t number_in(Numbers& numbers, const std::string& key,
+                                 std::vector<std::string>* names = nullptr) {
+    const auto [entry, is_new] =
+        numbers.try_emplace(key, static_cast<std::uint32_t>(numbers.size()));
+    if (is_new && names != nullptr) names->push_back(key);
+    return entry->second;
+  }
+
+  core::Result<void> check_extent() {
+    if (!table_[cluster_].empty() && number_in(clusters_, std::string(table_[cluster_])) != 0) {
+      return table_.error("this job is of a second cluster, whose nodes may have the same names",
+                          "export one with 'sacct --clusters=NAME'");
+    }
+    if (nodes_.size() <= most_outcome_nodes && allocated_ <= most_allocated_nodes) return {};
+    core::Error error =
+        table_.error(fmt::format("the jobs have more than {} different nodes, or {} in sum",
+                                 most_outcome_nodes, most_allocated_nodes),
+                     "export a shorter period, or one partition");
+    error.code = core::ErrorCode::limit_exceeded;
+    return error;
+  }
+
+  /// Empty for a row that has not failed.
+  [[nodiscard]] std::string failure() const {
+    for (const char* const state : {"NODE_FAIL", "BOOT_FAIL", "TIMEOUT", "OUT_OF_MEMORY"}) {
+      if (is_state(table_[state_], state)) return state;
+    }
+    std::string_view signal = table_[exit_code_];
+    const std::string_view status = base::take_until(signal, ':');
+    // A step that crashes is CANCELLED. These are SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV.
+    const bool has_crashed =
+        signal == "4" || signal == "6" || signal == "7" || signal == "8" || signal == "11";
+    if (!has_crashed && !is_state(table_[state_], "FAILED")) return {};
+    if (!signal.empty() && signal != "0") return fmt::format("signal {}", signal);
+    return status.empty() || status == "0" ? "FAILED" : fmt::format("exit {}", status);
+  }
+
+  /// A script may go on, and complete, after its program has failed.
+  void read_step(std::string_view job) {
+    if (!takes_steps_ || found_.labels.back().job != job || found_.record.runs.back().has_failed)
+      return;
+    if (const std::string how = failure(); !how.empty()) {
+      found_.record.runs.back().has_failed = true;
+      found_.labels.back().ending = how + " in a step";
+    }
+  }
+
+  /// Returns the name of a column that cannot be read, if there is one.
+  std::optional<std::string_view> read_row() {
+    const std::string_view id = table_[id_];
+    if (const std::size_t dot = id.find('.'); dot != id.npos) {
+      read_step(id.substr(0, dot));
+      return std::nullopt;
+    }
+    takes_steps_ = false;
+    if (id.empty() || !base::is_digit(id.front())) return "JobID";
+    if (table_[node_list_].starts_with("None ") ||
+        is_state(table_[state_], "PENDING", "RUNNING", "SUSPENDED", "CANCELLED", "PREEMPTED",
+                 "REQUEUED", "RESIZING", "REVOKED", "DEADLINE")) {
+      ++found_.without_outcome;
+      return std::nullopt;
+    }
+    const std::string how = failure();
+    if (how.empty() && !is_state(table_[state_], "COMPLETED")) return "State";
+    const auto start = parse_timestamp(table_[start_]);
+    if (!start) return "Start (as YYYY-MM-DDTHH:MM:SS)";
+    const auto elapsed = elapsed_since(*start);
+    if (!elapsed || *elapsed < core::Duration{} ||
+        core::to_seconds(*elapsed) > LoggedJobs::most_seconds)
+      return "Elapsed";
+    const auto place = place_of(std::string(table_[node_list_]));
+    if (!place) return "NodeList (which sacct cuts short without --parsable2)";
+    // Exports of adjacent periods both have the jobs that ran across the border.
+    if (!seen_.insert(fmt::format("{} {} {}", id, table_[start_], *place)).second)
+      return std::nullopt;
+    const std::size_t width = found_.record.places[*place].size();
+    allocated_ += width;
+    found_.record.runs.push_back({*start, *elapsed,
+                                  number_in(users_, std::string(table_[user_]), &found_.users),
+                                  family_of(width), *place, !how.empty()});
+    found_.labels.push_back(
+        {std::string(id), std::string(table_[name_]), how.empty() ? "COMPLETED" : how});
+    takes_steps_ = true;
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<core::Duration> elapsed_since(core::Time start) const {
+    if (elapsed_s_ != TableReader::absent) return parse_seconds(table_[elapsed_s_]);
+    if (elapsed_ != TableReader::absent) return parse_slurm_duration(table_[elapsed_]);
+    const auto end = parse_timestamp(table_[end_]);
+    return end ? std::optional(*end - start) : std::nullopt;
+  }
+
+  std::optional<std::uint32_t> place_of(const std::string& list) {
+    if (const auto known = places_.find(list); known != places_.end()) return known->second;
+    const auto names = base::expand_names(list, most_outcome_nodes);
+    if (!names || names->empty() || list.ends_with('+')) return std::nullopt;
+    std::vector<std::uint32_t>& place = found_.record.places.emplace_back();
+    for (const std::string& name : *names) place.push_back(number_in(nodes_, name, &found_.nodes));
+    std::ranges::sort(place);
+    place.erase(std::unique(place.begin(), place.end()), place.end());
+    return number_in(places_, list);
+  }
+
+  /// Single jobs are often the trial runs of an array, and fail more.
+  std::uint32_t family_of(std::size_t width) {
+    std::string key =
+        fmt::format("{}|{}|{}|{}|{}|{}|", table_[user_], table_[partition_], width, table_[cpus_],
+                    table_[limit_], table_[id_].find('_') != std::string_view::npos);
+    std::ranges::remove_copy_if(table_[name_], std::back_inserter(key), base::is_digit);
+    return number_in(families_, key);
+  }
+
+  TableReader& table_;
+  std::size_t id_ = table_.column({"JobID", "JobIDRaw"});
+  std::size_t name_ = table_.column({"JobName"});
+  std::size_t cluster_ = table_.column({"Cluster"});
+  std::size_t user_ = table_.column({"User", "UID"});
+  std::size_t partition_ = table_.column({"Partition"});
+  std::size_t start_ = table_.column({"Start"});
+  std::size_t end_ = table_.column({"End"});
+  std::size_t elapsed_ = table_.column({"Elapsed"});
+  std::size_t elapsed_s_ = table_.column({"ElapsedRaw"});
+  std::size_t limit_ = table_.column({"Timelimit", "TimelimitRaw"});
+  std::size_t state_ = table_.column({"State"});
+  std::size_t exit_code_ = table_.column({"ExitCode"});
+  std::size_t cpus_ = table_.column({"NCPUS", "AllocCPUS", "ReqCPUS"});
+  std::size_t node_list_ = table_.column({"NodeList"});
+  Numbers nodes_, users_, families_, places_, clusters_;
+  std::unordered_set<std::string> seen_;
+  std::size_t allocated_ = 0;
+  bool takes_steps_ = false;
+  SacctOutcomes found_;
+};
+
+}  // namespace
+
+core::Result<SacctOutcomes> read_sacct_outcomes(base::TextSource text) {
+  auto table = TableReader::open(std::move(text.bytes));
+  if (!table) return table.error();
+  return OutcomeReader(*table).read();
+}
+
+}  // namespace nexa::formats

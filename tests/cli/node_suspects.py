@@ -1,0 +1,56 @@
+"""`nexa node suspects` on exports of sacct."""
+
+import os
+from unittest import mock
+
+import common
+
+HEADER = "JobID|User|Start|Elapsed|State|ExitCode|NodeList|JobName\n"
+
+
+def export(on_n3="10:00|FAILED|0:11", step=""):
+    """Three users run 30 jobs on each of ten nodes."""
+    rows = []
+    for job in range(1, 901):
+        start, is_bad = 1_800_000_000 + 900 * job, job % 10 == 3
+        ending = on_n3 if is_bad else "10:00|COMPLETED|0:0"
+        rows.append(f"{job}|u{job % 3}|{start}|{ending}|n{job % 10}|</script>a|b-{job}\n")
+        if step and is_bad:
+            rows.append(f"{job}.0||{start}|10:00|{step}|n3|solver\n")
+    return HEADER + "".join(rows)
+
+
+class Suspects(common.CommandTest):
+    def evidence(self, text):
+        nodes = self.document("node", "suspects", self.write("jobs.txt", text))["nodes"]
+        return {node["name"]: node["evidence"][0]["text"] for node in nodes if node["evidence"]}
+
+    def test_it_runs_sacct_and_names_the_node_and_its_jobs(self):
+        self.write("bin/sacct", f"#!/bin/sh\ncat {self.write('jobs.txt', export())}").chmod(0o755)
+        with mock.patch.dict(common.ENVIRONMENT, PATH=f"{self.folder}/bin:{os.environ['PATH']}"):
+            text = self.succeeds("node", "suspects", "--html", "page.html")
+        for part in ("n3: 90 of 90 jobs failed, against 0.0", "signal 11 (90)", "883,893\n",
+                     "10 nodes: 1 suspect, 0 unclear, 9 normal, 0 unknown"):
+            self.assertIn(part, text)
+        self.assertNotIn("</script>a", (self.folder / "page.html").read_text())
+
+    def test_slow_jobs_and_crashed_steps_count_but_cancelled_ones_do_not(self):
+        self.assertIn("took 1.50 times", self.evidence(export("15:00|COMPLETED|0:0"))["n3"])
+        self.assertIn("signal 11 in a step",
+                      self.evidence(export("10:00|COMPLETED|0:0", "CANCELLED|0:11"))["n3"])
+        self.assertEqual(self.evidence(export("10:00|COMPLETED|0:0", "CANCELLED|0:15")), {})
+        self.assertEqual(self.evidence(export("10:00|CANCELLED by 7|0:0", "FAILED|1:0")), {})
+
+    def test_overlapping_exports_count_each_job_once(self):
+        self.assertEqual(self.evidence(export() * 2), self.evidence(export()))
+
+    def test_what_it_cannot_read_is_named(self):
+        for text, says in ((export().replace("NodeList", "NNodes"), "lacks the column NodeList"),
+                           (HEADER + "1|u|1800000000|1:00|FAILED|1:0|n[1-+|a\n", "first in line 2"),
+                           (HEADER, "no job in the record")):
+            self.fails(2, "node", "suspects", self.write("jobs.txt", text), says=says)
+        self.fails(2, "node", "suspects", "jobs.txt", "--html", "./jobs.txt", says="the input")
+
+
+if __name__ == "__main__":
+    common.main()
