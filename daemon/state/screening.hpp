@@ -7,7 +7,7 @@
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/job_record.hpp"
 #include "daemon/state/node_record.hpp"
-#include "formats/config/cluster_controls.hpp"
+#include "formats/config/cluster_file.hpp"
 #include "ledger/accounts/entry.hpp"
 
 namespace nexa::daemon {

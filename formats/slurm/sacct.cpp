@@ -217,10 +217,8 @@ class SacctReader {
   }
 
   std::optional<std::string_view> read_times(LoggedJob& job) {
-    // sacct prints no decimals. Spreadsheets do, in serial dates and as thousands separators.
     const auto has_point = [&](std::size_t column) {
-      return table_[column].find('.') != std::string_view::npos &&
-             table_[column].find(':') == std::string_view::npos;
+      return has_spreadsheet_point(table_[column]);
     };
     for (const std::size_t column : {columns_.eligible, columns_.start, columns_.end}) {
       const std::string_view text = table_[column];

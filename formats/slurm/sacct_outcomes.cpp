@@ -129,6 +129,8 @@ class OutcomeReader {
     }
     const std::string how = failure();
     if (how.empty() && !is_state(table_[state_], "COMPLETED")) return "State";
+    if (has_spreadsheet_point(table_[start_]) || has_spreadsheet_point(table_[elapsed_s_]))
+      return "a time with a point";
     const auto start = parse_timestamp(table_[start_]);
     if (!start) return "Start (as YYYY-MM-DDTHH:MM:SS)";
     const auto elapsed = elapsed_since(*start);

@@ -37,6 +37,11 @@ class SacctRows {
   std::size_t first_text_;
 };
 
+/// sacct prints no decimals. Spreadsheets do, in serial dates and as thousands separators.
+inline bool has_spreadsheet_point(std::string_view time) {
+  return time.find('.') != time.npos && time.find(':') == time.npos;
+}
+
 /// Calls `read_row` for each row whose fields match the header. Others are counted in `repairs`, or
 /// are an error if `strict`.
 core::Result<void> read_sacct_rows(TableReader& table, bool strict, RepairCounts& repairs,

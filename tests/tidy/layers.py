@@ -41,7 +41,7 @@ MODULES = {
 LAYERS = {
     "core": ". bytes containers model storage",
     "ledger": ". containers proofs accounts contracts escrow stored_fields policies",
-    "validator": "compare .+policies+checks",
+    "validator": "compare evidence .+policies+checks",
     "scheduler": ". containers placement queue backfill slurm+engine+pass policies",
     "simulator": ".+behaviours workloads model results audit credits run checks",
     "tuner": ".+mpi",
