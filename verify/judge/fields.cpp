@@ -48,6 +48,17 @@ Field number_at(std::string_view line, std::size_t begin) {
   };
   std::size_t end = skip(line, begin + 1, is_digit);
   Form form = Form::number;
+  // Fortran pads with blanks: `15: 6: 2`.
+  const auto is_padded_part = [&](std::size_t at) {
+    return char_at(line, at) == ':' &&
+           (char_at(line, at + 1) == ' ' || is_digit(char_at(line, at + 1))) &&
+           skip(line, at + 2, is_digit) == at + 3;
+  };
+  if (end - begin <= 2 && is_padded_part(end) && is_padded_part(end + 3) &&
+      !has_digit_after(end + 6, '.')) {
+    end += 6;
+    form = Form::time;
+  }
   for (; has_digit_after(end, ':') && skip(line, end + 1, is_digit) == end + 3; end += 3)
     form = Form::time;
   // 31.12.1999 is three numbers.
