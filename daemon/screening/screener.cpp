@@ -98,6 +98,12 @@ std::optional<formats::NamedControl> Screener::named_control_for(const NodeRecor
   const Cluster& cluster = events_.cluster();
   const NodeScreening& past = node.screening;
   const bool is_retest = past.fence.stage == FenceStage::testing;
+  const bool is_its_turn = (past.passed + past.failed + past.inconclusive) % 2 == 0;
+  const auto standing = cluster.coordinator().validator().standing(node.id);
+  const bool was_wrong =
+      standing && standing->attribution.fault.evidence == validator::Evidence::wrong_control;
+  // Errors in a row would quarantine the node, although their cause may be a licence server.
+  if (!is_retest && !is_its_turn && !was_wrong) return std::nullopt;
   for (const formats::NamedControl& control : named_) {
     if (!past.failed_tests.contains(control.answer) ||
         !fits_node(control.job, node, cluster.tiers()))
@@ -106,9 +112,7 @@ std::optional<formats::NamedControl> Screener::named_control_for(const NodeRecor
     if (is_retest) again.job.name = protocol::retest_name;
     return again;
   }
-  if (is_retest || schedule_.is_due(node.id)) return std::nullopt;
-  if ((past.passed + past.failed + past.inconclusive) % 2 != 0) return std::nullopt;
-  const auto standing = cluster.coordinator().validator().standing(node.id);
+  if (is_retest || !is_its_turn || schedule_.is_due(node.id)) return std::nullopt;
   const bool is_suspect = standing && standing->attribution.suspect;
   std::vector<const formats::NamedControl*> usable;
   for (const formats::NamedControl& control : named_) {

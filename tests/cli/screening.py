@@ -213,8 +213,12 @@ class Screening(daemon_lab.DaemonTest):
         self.assertEqual(self.node("n2")["assessment"]["status"], "ok")
         status.write_text("2")
         self.screen("n3")
-        self.wait_until(lambda: self.node("n3")["assessment"]["status"] == "faulty")
+        self.wait_until(lambda: self.node("n3")["controls"]["passed"] == 1)
+        self.assertEqual(self.node("n3")["assessment"]["status"], "suspect")
         self.assertIn("the site's test test.yaml", self.node("n3")["assessment"]["evidence"])
+        status.write_text("0")
+        self.screen("n3")
+        self.assertEqual(self.node("n3")["assessment"]["status"], "ok")
         self.finish()
 
     def test_a_control_job_that_cannot_be_checked_stops_the_start(self):
