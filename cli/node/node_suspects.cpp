@@ -1,6 +1,7 @@
 #include "cli/node/node_suspects.hpp"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -51,10 +52,9 @@ core::Result<void> list_suspects(const SuspectsArguments& given, const GlobalOpt
   if (!outcomes) return outcomes.error();
   const SuspectsReport report(*outcomes);
   for (const std::string& warning : report.warnings()) base::print_note("warning", warning);
-  if (outcomes->record.runs.empty()) {
-    return core::make_error(core::ErrorCode::corrupt,
-                            "no job in the record has completed or failed",
-                            "export the jobs of all users, for a longer period");
+  if (std::ranges::all_of(outcomes->record.runs, &validator::evidence::JobRun::has_failed)) {
+    return core::make_error(core::ErrorCode::corrupt, "no job in the record has completed",
+                            "export the jobs of all users and states, for a longer period");
   }
   if (!given.page.empty()) {
     std::string page(formats::suspects_template);
@@ -78,7 +78,9 @@ void add_node_suspects_command(CLI::App& node, CommandContext& context) {
       "  nexa node suspects --html suspects.html\n"
       "  nexa node suspects jobs.txt\n\n"
       "To export jobs.txt, run 'sacct -aDP -S now-30days' with these columns for --format:\n"
-      "  JobID,User,Partition,Start,Elapsed,Timelimit,State,ExitCode,NCPUS,NodeList,JobName");
+      "  "
+      "JobID,User,Partition,Submit,Start,Elapsed,Timelimit,State,ExitCode,AllocTRES,NodeList,"
+      "JobName");
   const auto given = std::make_shared<SuspectsArguments>();
   CLI::Option* const file =
       command->add_option("file", given->file, "Output of sacct (default: run sacct)")

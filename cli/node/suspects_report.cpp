@@ -109,12 +109,14 @@ std::string SuspectsReport::text(bool lists_all, const GlobalOptions& options) c
   Table table({"NODE", "STATUS", "SCORE", "JOBS", "FAILED", "EXPECTED", "TIME"});
   std::string evidence;
   for (const RankedNode& node : ranking_.nodes) {
-    if (node.standing > Standing::unclear && !lists_all) break;
+    if (node.standing > Standing::unclear && !node.has_bursts && !lists_all) continue;
     const std::string& name = outcomes_.nodes[node.node];
     table.add({name, standing_word(node), fmt::format("{:.1f}", node.score),
                std::to_string(node.counts.runs), std::to_string(node.counts.failed),
                fmt::format("{:.1f}", node.counts.expected),
                node.counts.timed == 0 ? "-" : fmt::format("{:.2f}", node.counts.slowdown)});
+    if (node.has_bursts)
+      evidence += '\n' + name + ": the failures came in few bursts, whose jobs may be the cause.\n";
     for (const Sign& sign : node.signs) {
       evidence += '\n' + name + ": ";
       for (const std::string& sentence : sentences(sign)) evidence += shown(sentence) + "\n  ";

@@ -6,6 +6,7 @@
 #include <array>
 #include <iterator>
 #include <optional>
+#include <tuple>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -57,6 +58,8 @@ class OutcomeReader {
           return check_extent();
         });
     if (!done) return done.error();
+    merge_rare_names();
+    separate_lone_submissions();
     found_.record.nodes = static_cast<std::uint32_t>(found_.nodes.size());
     found_.has_names = name_ != TableReader::absent;
     return std::move(found_);
@@ -146,7 +149,7 @@ class OutcomeReader {
     allocated_ += width;
     found_.record.runs.push_back({*start, *elapsed,
                                   number_in(users_, std::string(table_[user_]), &found_.users),
-                                  family_of(width), *place, !how.empty()});
+                                  family_of(width, *start), *place, !how.empty()});
     found_.labels.push_back(
         {std::string(id), std::string(table_[name_]), how.empty() ? "COMPLETED" : how});
     takes_steps_ = true;
@@ -171,14 +174,52 @@ class OutcomeReader {
     return number_in(places_, list);
   }
 
-  /// Single jobs are often the trial runs of an array, and fail more.
-  std::uint32_t family_of(std::size_t width) {
+  /// Adds an entry to `origins_`.
+  std::uint32_t family_of(std::size_t width, core::Time start) {
+    // Memory may follow the size of the node.
+    const Tres tres = parse_tres(table_[tres_]).value_or(Tres{});
     std::string key =
-        fmt::format("{}|{}|{}|{}|{}|{}|", table_[user_], table_[partition_], width, table_[cpus_],
-                    table_[limit_], table_[id_].find('_') != std::string_view::npos);
+        fmt::format("{}|{}|{}|{}|{}|{}|{}|{}", table_[user_], table_[partition_], width,
+                    table_[cpus_], tres.cpus.value_or(0), tres.gpus.value_or(0), table_[limit_],
+                    table_[id_].find('_') != std::string_view::npos);
+    origins_.push_back(
+        {number_in(families_, key), parse_timestamp(table_[submit_]).value_or(start)});
+    key += '|';
     std::ranges::remove_copy_if(table_[name_], std::back_inserter(key), base::is_digit);
     return number_in(families_, key);
   }
+
+  /// A name that hardly repeats is that of a sample, and says nothing of the program.
+  void merge_rare_names() {
+    constexpr std::uint32_t fewest_runs = 8;
+    std::vector<std::uint32_t> sizes(families_.size());
+    auto& runs = found_.record.runs;
+    for (const auto& run : runs) ++sizes[run.family];
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      if (sizes[runs[i].family] < fewest_runs) runs[i].family = origins_[i].nameless_family;
+    }
+  }
+
+  /// Trial runs are submitted alone, fail more often, and all get the first idle node.
+  void separate_lone_submissions() {
+    std::vector<std::tuple<std::uint32_t, core::Time, std::size_t>> order;
+    auto& runs = found_.record.runs;
+    for (std::size_t i = 0; i < runs.size(); ++i)
+      order.emplace_back(runs[i].family, origins_[i].submit, i);
+    std::ranges::sort(order);
+    for (auto& run : runs) run.family *= 2;
+    for (std::size_t i = 1; i < order.size(); ++i) {
+      const auto [family, submit, run] = order[i];
+      const auto [other_family, earlier, other] = order[i - 1];
+      if (family == other_family && submit - earlier <= core::seconds(10))
+        runs[run].family = runs[other].family = 2 * family + 1;
+    }
+  }
+
+  struct Origin {
+    std::uint32_t nameless_family;
+    core::Time submit;
+  };
 
   TableReader& table_;
   std::size_t id_ = table_.column({"JobID", "JobIDRaw"});
@@ -195,6 +236,9 @@ class OutcomeReader {
   std::size_t exit_code_ = table_.column({"ExitCode"});
   std::size_t cpus_ = table_.column({"NCPUS", "AllocCPUS", "ReqCPUS"});
   std::size_t node_list_ = table_.column({"NodeList"});
+  std::size_t submit_ = table_.column({"Submit"});
+  std::size_t tres_ = table_.column({"AllocTRES", "ReqTRES"});
+  std::vector<Origin> origins_;  ///< by run
   Numbers nodes_, users_, families_, places_, clusters_;
   std::unordered_set<std::string> seen_;
   std::size_t allocated_ = 0;

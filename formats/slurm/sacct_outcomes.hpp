@@ -12,7 +12,7 @@ namespace nexa::formats {
 
 /// For `sacct --format`. The free text is last.
 inline constexpr std::string_view outcome_columns =
-    "JobID,User,Partition,Start,Elapsed,Timelimit,State,ExitCode,NCPUS,NodeList,JobName";
+    "JobID,User,Partition,Submit,Start,Elapsed,Timelimit,State,ExitCode,AllocTRES,NodeList,JobName";
 
 struct RunLabels {
   std::string job;

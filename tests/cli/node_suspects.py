@@ -1,6 +1,7 @@
 """`nexa node suspects` on exports of sacct."""
 
 import os
+import re
 from unittest import mock
 
 import common
@@ -40,6 +41,17 @@ class Suspects(common.CommandTest):
                       self.evidence(export("10:00|COMPLETED|0:0", "CANCELLED|0:11"))["n3"])
         self.assertEqual(self.evidence(export("10:00|COMPLETED|0:0", "CANCELLED|0:15")), {})
         self.assertEqual(self.evidence(export("10:00|CANCELLED by 7|0:0", "FAILED|1:0")), {})
+
+    def test_jobs_with_unique_names_are_compared_with_each_other(self):
+        letters = str.maketrans("0123456789", "abcdefghij")
+        text = re.sub(r"b-\d+", lambda name: name[0].translate(letters), export())
+        self.assertEqual(list(self.evidence(text)), ["n3"])
+
+    def test_trial_runs_on_the_first_idle_node_do_not_accuse_it(self):
+        rows = [f"{11 * day + i}|u{day % 3}|{86_400 * day + (600 if i else 0)}|1:00|"
+                f"{'COMPLETED|0:0' if i else 'FAILED|1:0'}|n{i % 10}|sim\n"
+                for day in range(20_000, 20_090) for i in range(11)]
+        self.assertEqual(self.evidence(HEADER + "".join(rows)), {})
 
     def test_overlapping_exports_count_each_job_once(self):
         self.assertEqual(self.evidence(export() * 2), self.evidence(export()))

@@ -121,7 +121,8 @@ TEST(NodeRanking, IsUnclearAboutOneUserInseparableNodesAndOlderHardware) {
   for (std::uint32_t node = 30; node < 40; ++node) site.spoil(node, slow_down);
   site.spoil(39, [](JobRun& run) { run.elapsed *= 2; });
   EXPECT_EQ(site.named(), Nodes{39});
-  EXPECT_EQ(site.named(Standing::unclear), (Nodes{7, 9, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39}));
+  EXPECT_EQ(site.named(Standing::unclear),
+            (Nodes{7, 8, 9, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39}));
 }
 
 }  // namespace

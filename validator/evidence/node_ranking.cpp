@@ -17,6 +17,10 @@ constexpr std::size_t fewest_batches = 10;
 /// Healthy nodes differ by a few per cent, which enough jobs would prove.
 constexpr double least_slowdown = 1.15;
 
+bool has_excess(const RunCounts& counts) {
+  return counts.failed >= 15 && counts.failed >= 5 * counts.expected;
+}
+
 class Ranker {
  public:
   explicit Ranker(const JobRuns& record) : record_(record), peers_(group_with_peers(record)) {}
@@ -42,6 +46,7 @@ class Ranker {
         name(nodes_[node]);
       }
     }
+    for (RankedNode& node : nodes_) note_unexplained_failures(node);
     std::ranges::stable_sort(
         nodes_, {}, [](const RankedNode& one) { return std::pair(one.standing, -one.score); });
     ranking.nodes = std::move(nodes_);
@@ -94,12 +99,23 @@ class Ranker {
     return counts;
   }
 
+  void note_unexplained_failures(RankedNode& node) {
+    if (node.standing <= Standing::unclear || !has_excess(node.counts)) return;
+    std::vector<std::uint32_t> batches = scores_.batches_of(node.node);
+    std::erase_if(batches,
+                  [this](std::uint32_t batch) -> bool { return is_explained_[failures][batch]; });
+    node.has_bursts = has_excess(counts_of(batches));
+    if (node.has_bursts) node.standing = Standing::unknown;
+  }
+
   void name(RankedNode& node) {
     for (const Symptom symptom : symptoms) {
       const Episode episode = episode_of(node.node, symptom);
       if (episode.score < supporting_score) continue;
       Sign& sign = node.signs.emplace_back(sign_of(node.node, symptom, episode));
       find_other_explanations(node.node, sign);
+      for (const std::uint32_t partner : sign.partners)
+        nodes_[partner].standing = std::min(nodes_[partner].standing, Standing::unclear);
       for (const std::uint32_t batch : scores_.batches_of(node.node))
         is_explained_[symptom][batch] = true;
     }

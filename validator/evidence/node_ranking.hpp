@@ -14,7 +14,7 @@ enum class Standing : std::uint8_t {
   suspect,
   unclear,  ///< it stands out, but the record allows another explanation
   normal,
-  unknown,  ///< too few of its jobs have peers on other nodes
+  unknown,  ///< too few of its jobs are independent and have peers on other nodes
 };
 inline constexpr std::array<std::string_view, 4> standing_names{"suspect", "unclear", "normal",
                                                                 "unknown"};
@@ -49,7 +49,8 @@ struct RankedNode {
   Standing standing = Standing::normal;
   double score = 0;  ///< the sum over both symptoms, see `Episode`
   RunCounts counts{};
-  std::vector<Sign> signs{};  ///< only if it stands out
+  std::vector<Sign> signs{};  ///< only if it stands out, and is not another one's partner
+  bool has_bursts = false;    ///< it has many failures, but too few independent ones
 };
 
 struct NodeRanking {

@@ -15,7 +15,8 @@ constexpr std::array slow_percents{115, 250};
 
 /// The runs of the hours in which most nodes had more successes than failures.
 std::vector<std::uint32_t> outside_outages(const JobRuns& record) {
-  constexpr std::size_t fewest_failing = 3;
+  // In a quiet hour, jobs may end only on the few nodes that fail them at once.
+  const std::size_t fewest_failing = std::max(3U, record.nodes / 5);
   std::vector<std::tuple<std::int64_t, std::uint32_t, std::uint32_t>> ends;
   for (std::uint32_t i = 0; i < record.runs.size(); ++i) {
     const JobRun& run = record.runs[i];
