@@ -84,6 +84,10 @@ bool Coordinator::awaits_expected_node(core::JobId job) const {
   return contract != nullptr && !contract->wanted.empty() && !contract->has_waiting_task();
 }
 
+bool Coordinator::any_awaits_expected_node() const {
+  return state_->expected.holds_jobs();
+}
+
 void Coordinator::forget_run_times(core::JobId job) {
   if (Contract* const contract = state_->jobs.find(job)) {
     for (Place& place : contract->placed) place.started.reset();

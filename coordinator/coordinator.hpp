@@ -191,6 +191,7 @@ class Coordinator {
                                                               core::Time now) const;
   /// Whether a replica of the job waits outside the engine, see `expect_node`.
   [[nodiscard]] bool awaits_expected_node(core::JobId job) const;
+  [[nodiscard]] bool any_awaits_expected_node() const;
   /// The drawn node for which a replica of the job waits, and until when at least.
   [[nodiscard]] std::optional<std::pair<core::NodeId, core::Time>> awaited_partner(
       core::JobId job) const;

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include <algorithm>
 #include "coordinator/coordinator_state.hpp"
 #include "core/assert.hpp"
 
@@ -108,22 +107,13 @@ bool Coordinator::State::should_wait(const Contract& contract, const WantedRepli
        wanted.purpose == Purpose::audit) &&
       request.min_trust == contract.job.request.min_trust &&
       request.host_class == core::HostClassId{};
-  if (!is_last_resort || now >= contract.job.submit + ExpectedNodes::longest_wait ||
-      !expected.would_suit(request, wanted.avoid)) {
-    return false;
-  }
-  request.tiers = trusted_tiers;
-  const auto can_arbitrate = [&](const Node& node) {
-    return node.known && scheduler::suitability(request, node.spec) == scheduler::RejectCode::none;
-  };
-  return std::all_of(contract.placed.begin(), contract.placed.end(),
-                     std::mem_fn(&Place::came_to_nothing)) ||
-         !validator.may_arbitrate(contract.job.id) || std::ranges::none_of(nodes_, can_arbitrate);
+  return is_last_resort && now < contract.job.submit + ExpectedNodes::longest_wait &&
+         expected.would_suit(request, wanted.avoid);
 }
 
 bool Coordinator::State::release_held(core::Time now) {
   if (now < expected.next_release()) return false;
-  for (const core::JobId job : expected.release()) {
+  for (const core::JobId job : expected.release(now)) {
     if (Contract* const contract = jobs.find(job)) submit_next(*contract, now);
   }
   return true;

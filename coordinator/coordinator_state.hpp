@@ -195,7 +195,7 @@ struct Coordinator::State {
 
   [[nodiscard]] validator::NodeJoined joining_of(core::NodeId node) const;
   [[nodiscard]] core::TierMask tiers_for(core::TierMask of_job, bool is_judge) const;
-  /// For a replica that no node suits: whether its job would fail, although an expected node suits.
+  /// For a replica that no node suits: whether it waits for an expected node.
   [[nodiscard]] bool should_wait(const Contract& contract, const WantedReplica& wanted,
                                  core::Time now) const;
   /// A waiting replica, without any `Restriction`.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -34,18 +35,20 @@ class ExpectedNodes {
     });
   }
 
-  void hold(const core::Job& job) {
-    held_.push_back(job.id);
-    next_release_ = std::min(next_release_, job.submit + longest_wait);
-  }
+  void hold(const core::Job& job) { held_.emplace(job.submit + longest_wait, job.id); }
+  [[nodiscard]] bool holds_jobs() const { return !held_.empty(); }
   /// Any node has joined or changed, so the held jobs get another try.
   void note_change(core::Time now) {
-    if (!held_.empty()) next_release_ = now;
+    if (holds_jobs()) changed_ = now;
   }
-  [[nodiscard]] core::Time next_release() const { return next_release_; }
-  std::vector<core::JobId> release() {
-    next_release_ = core::never;
-    return std::exchange(held_, {});
+  [[nodiscard]] core::Time next_release() const {
+    return holds_jobs() ? std::min(changed_, held_.begin()->first) : core::never;
+  }
+  std::vector<core::JobId> release(core::Time now) {
+    std::vector<core::JobId> due;
+    while (next_release() <= now) due.push_back(held_.extract(held_.begin()).value().second);
+    changed_ = core::never;
+    return due;
   }
 
  private:
@@ -53,8 +56,8 @@ class ExpectedNodes {
   friend struct core::Stored;
 
   std::map<core::NodeId, core::NodeSpec> nodes_;
-  std::vector<core::JobId> held_;
-  core::Time next_release_ = core::never;
+  std::set<std::pair<core::Time, core::JobId>> held_;  ///< by the end of their wait
+  core::Time changed_ = core::never;
 };
 
 }  // namespace nexa::coordinator

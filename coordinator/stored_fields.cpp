@@ -75,7 +75,7 @@ NEXA_STORED_BY_HAND(coordinator::Contracts) {
 NEXA_STORED(coordinator::SpeedMeter::Sample, partner, ratio_permille);
 NEXA_STORED(coordinator::SpeedMeter::Node, declared, measured, listed, samples);
 NEXA_STORED(coordinator::SpeedMeter, nodes_, levels_, expiries_, next_expiry_);
-NEXA_STORED(coordinator::ExpectedNodes, nodes_, held_, next_release_);
+NEXA_STORED(coordinator::ExpectedNodes, nodes_, held_, changed_);
 NEXA_STORED(coordinator::SpeedNeeds, families_, all_);
 NEXA_STORED(validator::ReplicaUnplaceable, job, replica);
 NEXA_STORED(coordinator::Coordinator::State::Node, spec, availability, quarantined, expelled, known,

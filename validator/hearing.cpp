@@ -99,10 +99,6 @@ void ValidatorState::look_at_placement(JobRecord& job) {
       job.rules.strict_quorum || !policy_of(job.rules.policy).relies_on(candidate, config);
 }
 
-bool ValidatorState::may_arbitrate(const JobRecord& job) const {
-  return asks_arbiters(policy_of(job.rules.policy)) && has_arbiter(job);
-}
-
 bool ValidatorState::has_arbiter(const JobRecord& job) const {
   return nodes.counts().trusted > 0 && !job.no_arbiter &&
          job.arbiter_failures < most_arbiter_failures;
@@ -203,7 +199,7 @@ void ValidatorState::consider(JobSlot slot) {
                         .replicated = job.replicated,
                         .relied_on = relied_on,
                         .earned = earned,
-                        .has_arbiter = may_arbitrate(job),
+                        .has_arbiter = asks_arbiters(policy) && has_arbiter(job),
                         .reopened = job.reopened,
                         .out_of_nodes = job.unplaceable};
   if (hearing.outstanding == 0 && attributes(job) && shows_nondeterminism(job, results)) {

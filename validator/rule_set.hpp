@@ -64,6 +64,8 @@ class RuleFeatures {
   [[nodiscard]] constexpr bool discounts_outages() const { return set_ >= RuleSet::measured; }
   /// A job can be purged before the replicas that its verdict has stopped have ended.
   [[nodiscard]] constexpr bool purges_at_verdict() const { return set_ >= RuleSet::measured; }
+  /// A change of rates does not scale what open jobs pay a node with a price of its own.
+  [[nodiscard]] constexpr bool keeps_own_prices() const { return set_ >= RuleSet::measured; }
 
  private:
   RuleSet set_;

@@ -92,7 +92,6 @@ struct ValidatorState {
 
   // hearing.cpp
   [[nodiscard]] bool has_arbiter(const JobRecord& job) const;
-  [[nodiscard]] bool may_arbitrate(const JobRecord& job) const;
   void mark_dirty(JobSlot slot);
   void consider(JobSlot slot);
   bool awaits_tie_break(JobSlot slot);

@@ -135,11 +135,6 @@ bool Validator::knows(core::JobId job) const {
   return state_->jobs.find(job) != no_slot;
 }
 
-bool Validator::may_arbitrate(core::JobId job) const {
-  const JobSlot slot = state_->jobs.find(job);
-  return slot != no_slot && state_->may_arbitrate(state_->jobs[slot]);
-}
-
 std::span<const core::JobId> Validator::forgotten() const {
   return state_->forgotten;
 }

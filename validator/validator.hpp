@@ -75,8 +75,6 @@ class Validator {
   /// Whether more may be decided of the job: it has no verdict, its verdict is being looked at
   /// again, or a conviction could still reopen it.
   [[nodiscard]] bool knows(core::JobId job) const;
-  /// Whether the trusted tier decides the job if it has a result and finds no other node.
-  [[nodiscard]] bool may_arbitrate(core::JobId job) const;
   /// The jobs that were forgotten in the last `decide`, each once.
   [[nodiscard]] std::span<const core::JobId> forgotten() const;
   /// Jobs without a verdict, or whose verdict is being looked at again.

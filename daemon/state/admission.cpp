@@ -58,12 +58,13 @@ bool offers(const core::NodeSpec& node, const core::Request& request) {
 class DomainCount {
  public:
   void add(const NodeRecord& node) {
+    const core::NodeSpec& spec = node.expected_spec();
     machines_.insert(node.id.value);
-    owners_.insert(node.spec.owner.value);
-    sites_.insert(node.spec.site.value);
+    owners_.insert(spec.owner.value);
+    sites_.insert(spec.site.value);
     // Nodes without a rack stand in no rack that another could share.
-    if (node.spec.rack != core::RackId{}) racks_.insert(node.spec.rack.value);
-    without_rack_ += node.spec.rack == core::RackId{} ? 1 : 0;
+    if (spec.rack != core::RackId{}) racks_.insert(spec.rack.value);
+    without_rack_ += spec.rack == core::RackId{} ? 1 : 0;
   }
   /// The kind of which there are fewer than needed, or null.
   [[nodiscard]] const char* lacking(std::uint8_t distinct, std::size_t needed) const {
@@ -134,21 +135,23 @@ Result<void> apply_max_rate(const Cluster& cluster, const JobDescription& job, J
   };
   const NodeRecord* cheapest = nullptr;
   for (const NodeRecord& node : cluster.nodes()) {
-    if (node.removed || !offers(node.spec, plan.request)) continue;
+    if (node.removed || !offers(node.expected_spec(), plan.request)) continue;
     if (!is_paid_for_work(cluster, node.agent.has_value())) {
       return refuse(
           "node " + node.node.name + " has no price of its own, so the cap cannot apply",
           "it applies to agents and virtual nodes under the default rules; use 'price.max'");
     }
     if (!job.provider.empty() && node.node.name != job.provider) continue;
-    if (cheapest == nullptr || node.spec.price_per_core_hour < cheapest->spec.price_per_core_hour) {
+    if (cheapest == nullptr ||
+        node.expected_spec().price_per_core_hour < cheapest->expected_spec().price_per_core_hour) {
       cheapest = &node;
     }
   }
-  if (cheapest != nullptr && cheapest->spec.price_per_core_hour > *job.money.max_rate) {
+  if (cheapest != nullptr && cheapest->expected_spec().price_per_core_hour > *job.money.max_rate) {
     return refuse(
         "no node runs the job for " + base::to_text(*job.money.max_rate) + " per core hour",
-        cheapest->node.name + " asks " + base::to_text(cheapest->spec.price_per_core_hour));
+        cheapest->node.name + " asks " +
+            base::to_text(cheapest->expected_spec().price_per_core_hour));
   }
   plan.request.max_price = *job.money.max_rate;
   return {};
@@ -278,7 +281,7 @@ Result<void> check_provider(const Cluster& cluster, const std::string& name,
   const auto standing = cluster.coordinator().validator().standing(node->id);
   const auto& kept_off = standing->attribution.kept_off;
   const auto is_user = [&](core::UserId id) { return cluster.submitter_name(id) == user; };
-  if (!offers(node->spec, plan.request) || node->quarantine ||
+  if (!offers(node->expected_spec(), plan.request) || node->quarantine ||
       std::any_of(kept_off.begin(), kept_off.end(), is_user)) {
     return refuse(core::ErrorCode::unsatisfiable, "it cannot run this job",
                   "'nexa node show " + name + "' shows its size, tier and state");

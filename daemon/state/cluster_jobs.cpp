@@ -199,6 +199,9 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
   if (auto paid = paymaster_->submit(terms, now, pay); !paid) return paid;
   job.held = false;
   job.tier_edition = tiers_.edition();
+  if (features().keeps_own_prices()) {
+    for (const std::string& tier : tiers_.names()) job.rates.push_back(rate_of(tier));
+  }
   validator::Redundancy rules = job.plan.rules;
   // All replicas of such a job use the C library of its image.
   if (job.description.container && rules.host_class == validator::HostClassRule::image) {
@@ -328,8 +331,10 @@ ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
   const core::TierMask trusted = tiers_.numbers_of(setup_.trusted_tier);
   core::TierMask ranks = 0;
   for (const NodeRecord& node : nodes_) {
-    if (((plan.request.tiers | trusted) >> node.spec.tier.value & 1) == 0) continue;
-    ranks |= core::TierMask{1} << tiers_.rank_of(node.spec.tier).value;
+    for (const core::TierId tier : {node.spec.tier, node.expected_spec().tier}) {
+      if (((plan.request.tiers | trusted) >> tier.value & 1) != 0)
+        ranks |= core::TierMask{1} << tiers_.rank_of(tier).value;
+    }
   }
   // Agents of these tiers may join later.
   const core::TierMask agents = plan.request.tiers & tiers_.agent_numbers();

@@ -139,7 +139,8 @@ struct JobRecord {
   std::string input_problem{};                ///< likewise
   /// How often the results of the jobs in `after` had been replaced when its first replica started.
   std::uint32_t replaced_sources = 0;
-  std::uint32_t tier_edition = 0;  ///< see `TierTable::edition`
+  std::uint32_t tier_edition = 0;      ///< see `TierTable::edition`
+  std::vector<core::Credits> rates{};  ///< by tier, when it was paid for
 
   [[nodiscard]] JobPhase phase() const;
   /// Whether a replica is queued, runs, or has a result that was not examined yet.

@@ -15,6 +15,16 @@ auto size_and_place(core::VirtualNode& node) {
   return std::tie(node.capacity, node.gpu_type, node.owner, node.site, node.rack);
 }
 
+/// Results are compared by the present owners and places of their nodes.
+bool awaits_comparison(const Cluster& cluster, core::NodeId node) {
+  return std::ranges::any_of(cluster.jobs(), [node](const auto& entry) {
+    const std::vector<ReplicaRecord>& replicas = entry.second.replicas;
+    return !entry.second.decided && std::ranges::count(replicas, node, &ReplicaRecord::node) != 0 &&
+           std::ranges::count(replicas, ReplicaPhase::ended, &ReplicaRecord::phase) <
+               std::ssize(replicas);
+  });
+}
+
 void keep_declared(NodeRecord& node, const core::VirtualNode& declared) {
   node.declared = declared == node.node ? std::nullopt : std::optional(declared);
 }
@@ -153,7 +163,8 @@ bool Cluster::NodeChanges::follow_pending() {
 bool Cluster::NodeChanges::follow_site_node(NodeRecord& node) {
   const core::VirtualNode declared = node.as_declared();
   core::VirtualNode next = effective_node(cluster_, node, declared);
-  const bool must_drain = node.running > 0 && size_and_place(next) != size_and_place(node.node);
+  const bool must_drain = size_and_place(next) != size_and_place(node.node) &&
+                          (node.running > 0 || awaits_comparison(cluster_, node.id));
   if (must_drain) size_and_place(next) = size_and_place(node.node);
   const bool is_sold = next.owner != node.node.owner;
   if (is_sold) hand_over(node);

@@ -38,9 +38,12 @@ inline ReplicaPrice price_at_start(const Cluster& cluster, const JobRecord& job,
   ReplicaPrice price{cluster.tiers().rank_in(job.tier_edition, then.tier), then.speed_permille};
   if (!is_paid_for_work(cluster, node.agent.has_value())) return price;
   const NodeRevision* const former = node.revision_at(replica.started);
+  core::Credits rate = former != nullptr ? former->rate : cluster.rate_of(then.tier);
+  const bool has_price = then.price_per_core_hour != core::Credits{} &&
+                         (node.agent || cluster.setup().priced_nodes.contains(then.name));
+  if (has_price && price.tier.value < job.rates.size()) rate = job.rates[price.tier.value];
   price.ppm =
-      coordinator::PriceRange(cluster.setup().credits,
-                              former != nullptr ? former->rate : cluster.rate_of(then.tier))
+      coordinator::PriceRange(cluster.setup().credits, rate)
           .paid_ppm(former != nullptr ? former->listed_price : node.spec.price_per_core_hour,
                     job.plan.request.max_price);
   return price;

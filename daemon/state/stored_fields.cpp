@@ -52,7 +52,7 @@ NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_py
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
             purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources,
-            tier_edition);
+            tier_edition, rates);
 NEXA_STORED(daemon::HeldJobs, dependents_, unstaged_, unfunded_);
 NEXA_STORED(TaskNaming, variables, name_by, digits);
 NEXA_STORED(daemon::ArrayTask, index, job, end);

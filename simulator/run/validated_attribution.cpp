@@ -54,7 +54,7 @@ void ValidatedSimulation::request_screenings(core::Time now) {
     screening_due_.push_back(now + policy.first_delay(screening_due_.size(), machines));
   }
   std::vector<bool> is_busy(identities_.size());
-  bool has_work = next_job_ < workload_.jobs.size();
+  bool has_work = next_job_ < workload_.jobs.size() || coordinator_.any_awaits_expected_node();
   for (const Run& run : runs_) {
     if (!run.active) continue;
     has_work = has_work || !is_control(run.job);

@@ -277,12 +277,36 @@ TEST_F(NodeChanges, JobsWaitForDemotedNodesButNotForEver) {
   EXPECT_EQ(cluster_[hopeless].phase(), JobPhase::failed);
 }
 
-TEST_F(NodeChanges, TheTrustedTierStandsInForADemotedPartner) {
-  screen("a", {.memory_kib = 8U << 20U});
-  screen("a", {.memory_kib = 4U << 20U});
+TEST_F(NodeChanges, AResultWaitsForADemotedPartnerAndIsPaidInFull) {
+  edit("judge: 7200}, fee: 0", "judge: 1}, fee: 0");
+  ASSERT_EQ(reload(), "");
+  const core::JobId usual = ask("high");
+  finish(usual);
+  for (const std::uint64_t gib : {8U, 4U}) {
+    for (const char* const name : {"a", "b"}) screen(name, {.memory_kib = gib << 20U});
+  }
   const core::JobId job = ask("high");
-  finish(job);
+  EXPECT_EQ(cluster_[job].plan.quote.replica, cluster_[usual].plan.quote.replica);
+  for (const char* const name : {"a", "b"}) {
+    EXPECT_FALSE(cluster_[job].decided);
+    screen(name, {.memory_kib = 8U << 20U});
+    finish(job);
+  }
   EXPECT_EQ(cluster_[job].phase(), JobPhase::accepted);
+}
+
+TEST_F(NodeChanges, ARunningReplicaKeepsItsOwnPriceAndItsVote) {
+  edit("fee: 0", "fee: 0, pays_for: time");
+  edit("owner: ann", "owner: ann, price: 7200");
+  ASSERT_EQ(reload(), "");
+  const core::JobId job = ask("high");
+  edit("high: 7200", "high: 14400");
+  edit("owner: bo", "owner: ann");
+  ASSERT_EQ(reload(), "");
+  finish(job);
+  EXPECT_EQ(cluster_[job].decided.value().rule, validator::Rule::quorum);
+  let_rewards_vest();
+  EXPECT_EQ(credits_in("node:1"), 2 * seconds_on("a", job));
 }
 
 TEST_F(NodeChanges, AJobWaitsForMemoryThatIsAboutToCome) {
