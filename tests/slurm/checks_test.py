@@ -7,6 +7,7 @@ import shutil
 import socket
 import tempfile
 import time
+from datetime import datetime
 from pathlib import Path
 
 import slurm_lab
@@ -54,8 +55,8 @@ class ChecksTest(CheckTest):
         self.assertEqual(self.statuses(), {"n3": "suspect"})
         report = json.loads(self.lab.succeeds("--json", "node", "report", "n3"))
         self.assertIn(str(job), [row["job"] for row in report["jobs"]])
-        self.assertLess(report["since_us"],
-                        self.node("n3")["assessment"]["wrong_since_us"] - 10**12)
+        wrong_since = datetime.fromisoformat(self.node("n3")["assessment"]["wrong_since"])
+        self.assertGreaterEqual((wrong_since - datetime.fromisoformat(report["since"])).days, 30)
         self.lab.succeeds("node", "pardon", "n3", "--reason", "test")
         self.assertEqual(self.statuses(), {})
 
