@@ -101,6 +101,16 @@ set_target_properties(nexa::re2 PROPERTIES IMPORTED_LOCATION "${NEXA_RE2_LIBRARY
 pkg_search_module(NEXA_hdf5_pc QUIET hdf5-serial hdf5)
 if(NEXA_hdf5_pc_FOUND)
   nexa_pkg_config(hdf5 1.10.3 libhdf5-dev hdf5-serial hdf5)
+  # Debian links it from a directory of its own. CMake would put that on the search path of a built
+  # program, with an empty entry that makes it load libraries from the current directory.
+  set(NEXA_hdf5_FILES "")
+  foreach(library IN LISTS NEXA_hdf5_LINK_LIBRARIES)
+    if(IS_ABSOLUTE "${library}")
+      file(REAL_PATH "${library}" library)
+    endif()
+    list(APPEND NEXA_hdf5_FILES "${library}")
+  endforeach()
+  set_property(TARGET PkgConfig::NEXA_hdf5 PROPERTY INTERFACE_LINK_LIBRARIES ${NEXA_hdf5_FILES})
 else()  # HDF5's own autotools build installs no pkg-config file
   enable_language(C)
   nexa_find(HDF5 1.10.3 HDF5::HDF5 libhdf5-dev)
