@@ -1,8 +1,8 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
+#include <list>
 #include <optional>
 #include <string>
 #include <vector>
@@ -69,7 +69,7 @@ struct SimInputs {
   std::vector<std::string> assumptions;      ///< see `assumptions_of`
   std::vector<core::FailureTrace> failures;  ///< by `spec.availability`; empty without a trace
   std::vector<std::string> notes;            ///< what a person should know, for standard error
-  std::deque<base::BackgroundDigest> files;  ///< digests of the files read, computed meanwhile
+  std::list<base::BackgroundDigest> files;   ///< digests of the files read, computed meanwhile
 
   /// Path, size and digest of each file; waits for the digests.
   [[nodiscard]] std::vector<formats::InputFile> digests();

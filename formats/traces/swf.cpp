@@ -11,6 +11,7 @@
 #include "formats/traces/swf_builder.hpp"
 #include "formats/traces/swf_header.hpp"
 #include "formats/traces/swf_line.hpp"
+#include "formats/traces/swf_lookahead.hpp"
 #include "formats/traces/swf_repairs.hpp"
 
 namespace nexa::formats {
@@ -22,6 +23,9 @@ using core::Result;
 
 /// Reserving too much costs no memory that is not touched, but it must not fail either.
 constexpr std::uint64_t max_reserved_jobs = 4'000'000;
+constexpr std::uint64_t most_block_bytes = 1 << 20;
+/// Fewer bytes are not worth a thread.
+constexpr std::ptrdiff_t least_shared_bytes = 256 << 10;
 
 /// Cuts the bytes into lines within one buffer and hands them to the builder.
 class SwfReader {
@@ -30,7 +34,9 @@ class SwfReader {
       : source_(source),
         strict_(options.strict),
         builder_(options),
-        buffer_(2 * swf_padding + swf_max_line_bytes + base::chunk_bytes, '\n') {}
+        block_bytes_(
+            std::clamp<std::uint64_t>(source.size_hint(), base::chunk_bytes, most_block_bytes)),
+        buffer_(2 * swf_padding + swf_max_line_bytes + block_bytes_, '\n') {}
 
   Result<core::Workload> read() {
     while (!at_end_) {
@@ -54,8 +60,7 @@ class SwfReader {
     std::memmove(storage(), storage() + begin_, end_ - begin_);
     end_ -= begin_;
     begin_ = 0;
-    const Result<std::size_t> count =
-        source_.read(std::span<char>(storage() + end_, base::chunk_bytes));
+    const Result<std::size_t> count = source_.read(std::span<char>(storage() + end_, block_bytes_));
     if (!count) return located(count.error(), 0);
     end_ += *count;
     at_end_ = *count == 0;
@@ -68,7 +73,7 @@ class SwfReader {
   Result<void> consume_lines() {
     const auto* last = static_cast<const char*>(::memrchr(storage() + begin_, '\n', end_ - begin_));
     if (last != nullptr) {
-      const Result<void> done = read_lines(storage() + begin_, last + 1);
+      const Result<void> done = read_block(storage() + begin_, last + 1);
       if (!done) return done;
       begin_ = static_cast<std::size_t>(last + 1 - storage());
       reserve();
@@ -80,6 +85,23 @@ class SwfReader {
     return too_long(line_ + 1);
   }
 
+  /// This thread also builds all jobs, so the other one scans more than half of the lines.
+  Result<void> read_block(const char* begin, const char* end) {
+    if (strict_ || end - begin < least_shared_bytes) return read_lines(begin, end);
+    const char* const middle = next_line(begin + (end - begin) / 16 * 7, end);
+    lookahead_.start(middle, end, builder_.needs_details());
+    const Result<void> done = read_lines(begin, middle);
+    const SwfLookahead::Scanned scanned = lookahead_.finish();
+    if (!done) return done;
+    for (const SwfRecord& record : scanned.records) add_clean(record);
+    return read_lines(scanned.behind, end);
+  }
+
+  void add_clean(const SwfRecord& record) {
+    seen_job_line_ = true;
+    builder_.add(record, ++line_);
+  }
+
   Result<void> read_lines(const char* at, const char* end) {
     if (skipping_) {
       at = next_line(at, end);
@@ -88,15 +110,14 @@ class SwfReader {
     }
     SwfRecord record;
     while (at != end) {
-      ++line_;
       const char* behind =
           strict_ ? nullptr : scan_clean_swf_line(at, record, builder_.needs_details());
       if (behind != nullptr) {
-        seen_job_line_ = true;
-        builder_.add(record, line_);
+        add_clean(record);
         at = behind;
         continue;
       }
+      ++line_;
       behind = next_line(at, end);
       const Result<void> done =
           read_carefully(std::string_view(at, static_cast<std::size_t>(behind - at - 1)));
@@ -190,8 +211,10 @@ class SwfReader {
   bool strict_;
   SwfBuilder builder_;
   SwfHeader header_;
+  std::size_t block_bytes_;  ///< read at a time
   std::vector<char> buffer_;
-  std::size_t begin_ = 0;  ///< of what is not read yet, from `storage()`
+  SwfLookahead lookahead_;  ///< reads `buffer_`
+  std::size_t begin_ = 0;   ///< of what is not read yet, from `storage()`
   std::size_t end_ = 0;
   std::uint64_t line_ = 0;
   bool at_end_ = false;

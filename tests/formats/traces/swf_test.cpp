@@ -101,6 +101,23 @@ TEST(Swf, TakesWhatIsUnknownFromOtherFieldsAndCountsIt) {
                                          "no processors asked for: those used taken x2 @1"}));
 }
 
+TEST(Swf, ALargeLogKeepsItsOrderAndItsLineNumbersWhereverALineIsOdd) {
+  constexpr int jobs = 50'000;
+  for (const int odd : {2'000, 15'000, 33'333, jobs}) {
+    std::string text;
+    for (int number = 1; number <= jobs; ++number) {
+      if (number == odd) text += "; a comment\n";
+      text += job(number, number, 100, 4, 4, number < odd ? 100 : 60);
+    }
+    const Workload workload = read_text(text).value();
+    ASSERT_EQ(std::ssize(workload.jobs), jobs);
+    EXPECT_TRUE(std::ranges::is_sorted(workload.jobs, {}, &WorkloadJob::number));
+    EXPECT_EQ(repairs_of(workload),
+              Texts{"estimate below run time: raised to it x" + std::to_string(jobs - odd + 1) +
+                    " @" + std::to_string(odd + 1)});
+  }
+}
+
 TEST(Swf, DropsJobsThatCannotBeReplayed) {
   const std::string text = job(1, 10, 0, 4, 4, 60) + job(2, 20, -1, 4, 4, 60) +
                            job(3, 30, 5, -1, -1, 60) + job(4, 40, 5, 4, 101, 60) +
