@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -95,7 +96,7 @@ class PackedTable {
     erased_.clear();
     if (size_ <= threshold_) return;
     const bool has_grown = open_.size() > threshold_ / 2;
-    const std::size_t kept = has_grown ? 0 : threshold_ / 8;
+    const std::size_t kept = has_grown ? 0 : std::min(threshold_ / 8, most_kept);
     for (std::uint32_t left = open_.size(); left > 0 && unpacked_ > kept; --left) {
       if (++hand_ >= open_.size()) hand_ = 0;
       if (open_[hand_].is_used) pack_slot(hand_);
@@ -123,6 +124,8 @@ class PackedTable {
     bool is_used = false;
   };
 
+  /// So few records stay in the cache, where packing them and reusing their slots is cheap.
+  static constexpr std::size_t most_kept = 128;
   /// A place is a handle of `bytes_`, or this plus an index of `open_`.
   static constexpr std::uint32_t first_open = ByteArena::handle_limit;
   static bool is_open(std::uint32_t place) { return place >= first_open; }
