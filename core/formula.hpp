@@ -76,6 +76,21 @@ struct FormulaConstants {
                       constant("f", &Params::f)};
   }
 
+  /// A constant that is set, but not in the formula, is most likely a typing error.
+  template <class Names>
+  [[nodiscard]] Result<void> check_constants(const Formula<Names>& formula) const {
+    const std::array constants{a, b, c, d, e, f};
+    for (std::size_t i = 0; i < constants.size(); ++i) {
+      const std::size_t name = Names::all.size() - constants.size() + i;
+      if ((constants[i] >= 1 && constants[i] <= 1) || formula.expression.uses(name)) continue;
+      return make_error(ErrorCode::invalid_argument,
+                        "the constant '" + std::string(Names::all[name]) +
+                            "' is set, but the formula " + formula.expression.text() + " lacks it",
+                        "use it in the formula, or remove it");
+    }
+    return {};
+  }
+
   /// `values` are those of the policy's own names.
   template <class Names, class... Value>
   [[nodiscard]] double evaluate(const Formula<Names>& formula, Value... values) const {

@@ -158,6 +158,7 @@ std::vector<FieldInfo> describe_fields() {
 
 /// Sets parameters from text; an unknown name, a malformed value or one out of range is an error
 /// that names what is allowed. `owner` is whose parameters they are: `comparator 'ulp'`.
+/// Then it calls `Result<void> check_as_a_whole() const`, if `Params` has that.
 template <class Params>
 Result<void> set_parameters(Params& params, std::string_view owner,
                             const std::vector<ParameterText>& texts) {
@@ -175,6 +176,7 @@ Result<void> set_parameters(Params& params, std::string_view owner,
     if (!known) return detail::unknown_parameter(owner, name, describe_fields<Params>());
     if (!status) return status;
   }
+  if constexpr (requires { params.check_as_a_whole(); }) return params.check_as_a_whole();
   return {};
 }
 

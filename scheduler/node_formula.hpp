@@ -20,6 +20,8 @@ struct NodeFormula : core::FormulaConstants {
               "node_gpus, node_memory, tier, speed, price, trust, and a to f"));
   }
 
+  [[nodiscard]] core::Result<void> check_as_a_whole() const { return check_constants(value); }
+
   [[nodiscard]] double of(const RequestView& request, const core::NodeSpec& node) const {
     constexpr double kib_per_gib = 1 << 20;
     const core::Resources& slot = request.per_slot;

@@ -39,6 +39,7 @@ struct RequestView {
   core::TierMask tiers = core::all_tiers;
   core::GpuTypeId gpu_type{};
   bool whole_nodes = false;
+  std::uint8_t min_trust = 0;  ///< 2 for a check on the trusted tier
 };
 
 using NodeClasses = std::span<const NodeClassView>;

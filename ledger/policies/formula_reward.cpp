@@ -25,6 +25,7 @@ struct FormulaReward {
           core::field("cap", &Params::cap, core::Range{1, 100, "times the price"},
                       "highest reward; a job's hold grows with it"));
     }
+    [[nodiscard]] core::Result<void> check_as_a_whole() const { return check_constants(value); }
   } params;
 
   [[nodiscard]] Amount most(Amount price) const {

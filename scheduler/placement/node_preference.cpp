@@ -37,7 +37,7 @@ NodePreference preference_of(const PolicySet& set) {
 
 RequestView view_of(const core::Request& request) {
   return {request.per_slot, request.tiers, request.gpu_type,
-          request.sharing == core::Sharing::whole_nodes};
+          request.sharing == core::Sharing::whole_nodes, request.min_trust};
 }
 
 }  // namespace nexa::scheduler

@@ -43,6 +43,12 @@ TEST(FormulaReward, StaysBetweenZeroAndItsCap) {
   EXPECT_EQ(reward_by("(0 / 0)"), 3'000'000U);
 }
 
+TEST(CreditFormulas, RefuseAConstantThatTheFormulaLacks) {
+  EXPECT_FALSE(make_price_policy("formula_price:value=(b * hours),a=2").has_value());
+  EXPECT_FALSE(make_reward_policy("formula_reward:f=0.5").has_value());
+  EXPECT_TRUE(make_reward_policy("formula_reward:f=0.5,a=1,value=(f * price)").has_value());
+}
+
 TEST(CreditFormulas, RefuseUnknownNamesAndWhatDependsOnTheMachine) {
   for (const std::string bad : {"x", "", "nan", "(hours ^ 2)", "ln(hours)", "exp(1)", "cbrt(8)"}) {
     EXPECT_FALSE(make_price_policy("formula_price:value=" + bad).has_value()) << bad;
