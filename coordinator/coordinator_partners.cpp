@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "coordinator/coordinator_state.hpp"
+#include "scheduler/placement/least_busy.hpp"
 #include "scheduler/placement/suitability.hpp"
 
 namespace nexa::coordinator {
@@ -220,10 +221,10 @@ std::vector<core::NodeId> Coordinator::State::draw_delegated(const HostDraw& dra
   }
   for (std::size_t i = ranks.size(); request.slots == 1 && i-- > 0;) {
     const auto is_idle = [this](core::NodeId node) { return delegated->is_idle(node); };
-    const auto idle = static_cast<std::size_t>(std::ranges::count_if(ranks[i], is_idle));
-    if (scheduler::draws_idle_first(request.ignores_scores, idle, ranks[i].size())) {
-      split_rank(ranks, i, is_idle);
-    }
+    // A site's own scheduler has nodes whose cores are real, so it is enough to know the idle ones.
+    scheduler::LeastBusy nodes(false);
+    for (const core::NodeId node : ranks[i]) nodes.add(is_idle(node) ? 0 : 1, 1);
+    if (nodes.preferred(request.ignores_scores)) split_rank(ranks, i, is_idle);
   }
   std::vector<core::NodeId> drawn;
   for (const std::vector<core::NodeId>& rank : ranks) {

@@ -26,8 +26,9 @@ validator::ValidatorConfig validation_of(const CoordinatorConfig& config) {
   return validation;
 }
 
-scheduler::PolicySet with_draws(scheduler::PolicySet policies, bool draws_nodes) {
-  policies.draws_nodes = draws_nodes;
+scheduler::PolicySet with_draws(scheduler::PolicySet policies, validator::RuleFeatures features) {
+  policies.draws_nodes = features.draws_nodes();
+  policies.draws_least_busy = features.draws_least_busy();
   return policies;
 }
 
@@ -53,7 +54,7 @@ Coordinator::State::State(CoordinatorConfig config)
       draws_nodes(config.validation.features().draws_nodes()),
       measures_speeds(config.validation.features().measures_speeds()),
       spreads_work(config.policies.spreads_work),
-      engine(with_draws(std::move(config.policies), draws_nodes)),
+      engine(with_draws(std::move(config.policies), config.validation.features())),
       validator(validation_of(config), config.sha256),
       trusted_tiers(config.trusted_tiers) {}
 
@@ -68,7 +69,7 @@ void Coordinator::State::reload(std::string_view policies, core::Time now) {
 void Coordinator::State::reload(const validator::ValidatorConfig& validation) {
   validator.reload(validation);
   draws_nodes = validation.features().draws_nodes();
-  engine.set_draws_nodes(draws_nodes);
+  engine.set_draws(draws_nodes, validation.features().draws_least_busy());
   if (std::exchange(measures_speeds, validation.features().measures_speeds()) && !measures_speeds)
     next_review = {};
 }

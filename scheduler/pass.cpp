@@ -90,10 +90,21 @@ void Pass::scan_queue(const QueueEntry& head, std::uint64_t depth, std::vector<J
   }
 }
 
+bool Pass::has_room_for_pinned_job() {
+  if (state_.pinned_refused_at == state_.cluster.last_watched_change()) return false;
+  for (const auto& [slot, node] : state_.pinned_jobs) {
+    if (fits(state_.queue.entry(slot))) return true;
+  }
+  state_.pinned_refused_at = state_.cluster.last_watched_change();
+  return false;
+}
+
 /// Where one tier is full and another is idle, the free cores of the cluster rule out no job.
 void Pass::scan_kinds_with_room(const QueueEntry& head, std::vector<JobSlot>& started) {
   const OrderedQueue& queue = state_.backfill_order();
+  constexpr std::uint64_t pinned = std::uint64_t{1} << RequestClass::pinned_kind;
   std::uint64_t kinds = state_.cluster.kinds_with_room(queue.kinds());
+  if ((kinds & pinned) != 0 && !has_room_for_pinned_job()) kinds &= ~pinned;
   if (kinds == 0) return;
   OrderedQueue::KindCounts unseen = queue.kind_counts();
   for (const auto& chunk : queue.entries().chunks()) {

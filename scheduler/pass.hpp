@@ -43,6 +43,7 @@ class Pass {
   friend class SlurmScheduler;
 
   void scan_queue(const QueueEntry& head, std::uint64_t depth, std::vector<JobSlot>& started);
+  bool has_room_for_pinned_job();
   void scan_kinds_with_room(const QueueEntry& head, std::vector<JobSlot>& started);
   void scan_fresh_jobs(const QueueEntry& head, std::vector<JobSlot>& started);
   bool try_backfill(const QueueEntry& entry, const QueueEntry& head);

@@ -31,6 +31,9 @@ struct PolicySet {
   /// Nodes with equal scores are drawn by `NodeLottery`, unless the backfill policy chooses nodes
   /// itself. It outlasts `PolicyReloaded` too.
   bool draws_nodes = false;
+  /// That draw prefers the nodes with the fewest busy cores, and not only idle ones, and gives a
+  /// large node no more slots than a small one on average. It outlasts `PolicyReloaded` too.
+  bool draws_least_busy = false;
   /// The host expects that all jobs have equal slots, see `have_equal_slots`. Reservations then
   /// hold numbers of slots instead of nodes. It outlasts `PolicyReloaded` too.
   bool plans_by_count = false;

@@ -74,6 +74,12 @@ class RuleFeatures {
   [[nodiscard]] constexpr bool bounds_spot_check_waits() const { return set_ >= RuleSet::measured; }
   /// Work is estimated without bias, per node and job width.
   [[nodiscard]] constexpr bool pays_unbiased_work() const { return set_ >= RuleSet::measured; }
+  /// The nodes with the fewest busy cores are drawn first, and not only idle ones.
+  [[nodiscard]] constexpr bool draws_least_busy() const { return set_ >= RuleSet::measured; }
+  /// A difference of any size between two host classes blames nobody, if each class repeats it.
+  [[nodiscard]] constexpr bool repeats_class_differences() const {
+    return set_ >= RuleSet::measured;
+  }
 
  private:
   RuleSet set_;

@@ -152,6 +152,7 @@ Result<ReplayResult> replay(const std::string& path, ReplayWatcher* watcher) {
   policies->site = log->header().site;
   policies->spreads_work = log->header().spreads_work;
   policies->draws_nodes = log->header().draws_nodes;
+  policies->draws_least_busy = log->header().draws_least_busy;
   policies->plans_by_count = log->header().plans_by_count;
   Replayer replayer(path, std::move(*policies), watcher);
   while (true) {

@@ -71,7 +71,7 @@ class Loader {
     const bool has_platform = !platform.empty();
     if (is_site_) read_site();
     read_policy();
-    if (!inputs_.spec.workload.synthetic) start_digest(inputs_.spec.workload.file.value);
+    const auto files_before_workload = std::ssize(inputs_.files);
     if (has_platform && !is_site_) read_platform();
     if (!diagnostics_.ok() || (!has_platform && !derive_platform())) return std::nullopt;
     if (!check_tiers()) return std::nullopt;
@@ -80,6 +80,11 @@ class Loader {
     formats::check_domains(inputs_.spec, inputs_.platform, diagnostics_);
     check_sections(inputs_.spec, flags_, diagnostics_);
     if (!diagnostics_.ok() || !read_workload() || !read_failures()) return std::nullopt;
+    // Only now, because reading a trace uses the second core.
+    if (!is_read_ && !inputs_.spec.workload.synthetic) {
+      inputs_.files.emplace(std::next(inputs_.files.begin(), files_before_workload),
+                            inputs_.spec.workload.file.value);
+    }
     for (const formats::UnusedSetting& setting :
          formats::unused_settings(inputs_.spec, inputs_.platform)) {
       inputs_.notes.push_back(formats::warning_line(setting));
@@ -112,6 +117,7 @@ class Loader {
           [](const core::NodeGroup& group) { return group.owners > most_packed_owners; });
     } else if (inputs_.spec.validation->features().draws_nodes()) {
       inputs_.policies.draws_nodes = true;
+      inputs_.policies.draws_least_busy = inputs_.spec.validation->features().draws_least_busy();
     } else if (inputs_.platform.owners.size() > most_validated_packed_owners &&
                !inputs_.policies.backfill->plans_reservations() &&
                !inputs_.policies.backfill->slurm_settings()) {

@@ -92,6 +92,7 @@ Result<void> SimOutputs::open_event_log(const std::string& path) {
       path, meta_, inputs_.policies.site ? formats::site_json(*inputs_.policies.site) : "",
       {.spreads_work = inputs_.policies.spreads_work,
        .draws_nodes = inputs_.policies.draws_nodes,
+       .draws_least_busy = inputs_.policies.draws_least_busy,
        .plans_by_count = inputs_.policies.plans_by_count});
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));

@@ -136,6 +136,7 @@ std::string header_line(const RunMeta& meta, const std::string& site_json, Place
   if (!site_json.empty()) header["site"] = nlohmann::ordered_json::parse(site_json);
   if (modes.spreads_work) header["spread"] = true;
   if (modes.draws_nodes) header["draws"] = true;
+  if (modes.draws_least_busy) header["least_busy"] = true;
   if (modes.plans_by_count) header["plans_by_count"] = true;
   return header.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }

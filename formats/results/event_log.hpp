@@ -17,6 +17,7 @@ namespace nexa::formats {
 struct PlacementModes {
   bool spreads_work = false;
   bool draws_nodes = false;
+  bool draws_least_busy = false;
   bool plans_by_count = false;
 };
 

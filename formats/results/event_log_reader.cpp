@@ -267,6 +267,7 @@ Result<void> EventLogReader::read_header() {
     if (header->contains("workload")) header_.workload = text_at(*header, "workload");
     header_.spreads_work = header->value("spread", ParsedJson()) == true;
     header_.draws_nodes = header->value("draws", ParsedJson()) == true;
+    header_.draws_least_busy = header->value("least_busy", ParsedJson()) == true;
     header_.plans_by_count = header->value("plans_by_count", ParsedJson()) == true;
     if (header->contains("site")) {
       header_.site = site_of(member(*header, "site"));

@@ -24,6 +24,7 @@ struct EventLogHeader {
   std::shared_ptr<const core::Site> site;  ///< may be null
   bool spreads_work = false;               ///< see `scheduler::PolicySet`
   bool draws_nodes = false;                ///< likewise
+  bool draws_least_busy = false;           ///< likewise
   bool plans_by_count = false;             ///< likewise
 };
 

@@ -231,6 +231,7 @@ void Engine::on(const PolicyReloaded& fact, core::Time now) {
   policies->site = state_->policies.site;
   policies->spreads_work = state_->policies.spreads_work;
   policies->draws_nodes = state_->policies.draws_nodes;
+  policies->draws_least_busy = state_->policies.draws_least_busy;
   policies->plans_by_count = state_->policies.plans_by_count;
   if (state_->can_reload(*policies)) {
     state_->reload(std::move(*policies), now);
@@ -260,9 +261,10 @@ void Engine::reject_hopeless() {
       suspects.push_back(entry.job);
       return true;
     });
-  } else {
-    suspects = state_->pinned_jobs;
+  } else if (state_->pinned_kept_at != cluster.last_watched_change()) {
+    for (const auto& [slot, node] : state_->pinned_jobs) suspects.push_back(slot);
   }
+  state_->pinned_kept_at = cluster.last_watched_change();
   some_may_be_hopeless_ = nodes_have_changed_ = false;
   reject_if_hopeless(suspects);
 }

@@ -69,8 +69,8 @@ class Engine {
   [[nodiscard]] std::vector<core::JobId> waiting_jobs() const;
   /// Changes `PolicySet::tier_ranks`. Reservations are made again.
   void set_tier_ranks(const std::vector<core::TierId>& ranks);
-  /// Changes `PolicySet::draws_nodes`. Reservations are made again.
-  void set_draws_nodes(bool draws_nodes);
+  /// Changes `PolicySet::draws_nodes` and `draws_least_busy`. Reservations are made again.
+  void set_draws(bool draws_nodes, bool draws_least_busy);
   /// False if nodes are not drawn, or if the backfill policy chooses them itself.
   [[nodiscard]] bool draws_in_passes() const;
   /// Draws among the nodes that are up and suit one slot of the request, busy or not, whatever

@@ -6,10 +6,12 @@
 
 namespace nexa::scheduler {
 
-void Engine::set_draws_nodes(bool draws_nodes) {
-  if (state_->policies.draws_nodes == draws_nodes) return;
+void Engine::set_draws(bool draws_nodes, bool draws_least_busy) {
+  PolicySet& policies = state_->policies;
+  if (policies.draws_nodes == draws_nodes && policies.draws_least_busy == draws_least_busy) return;
   const EngineImage before = image_now();
-  state_->policies.draws_nodes = draws_nodes;
+  policies.draws_nodes = draws_nodes;
+  policies.draws_least_busy = draws_least_busy;
   restore(before);
 }
 

@@ -29,7 +29,7 @@ bool EngineState::can_reload(const PolicySet& set) const {
 EngineState::EngineState(PolicySet set)
     : policies(std::move(set)),
       cluster(preference_of(policies), policies.site, node_choice_of(policies),
-              policies.draws_nodes),
+              policies.draws_nodes, policies.draws_least_busy),
       counts_usage(reads_usage(policies)),
       queue(*policies.order, &usage) {
   if (cluster.spreads()) jobs_by_node.emplace();
@@ -54,7 +54,7 @@ void EngineState::reload(PolicySet set, core::Time now) {
   if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
   reservation.reset();
   fresh_jobs.clear();
-  pinned_jobs.clear();
+  for (const auto& [slot, node] : std::exchange(pinned_jobs, {})) cluster.unwatch(node);
   for (JobSlot slot = 0; slot < jobs.slot_limit(); ++slot) {
     if (jobs[slot].phase == Phase::waiting) enqueue(slot, now);
     if (jobs[slot].phase != Phase::running) continue;
@@ -65,11 +65,15 @@ void EngineState::reload(PolicySet set, core::Time now) {
 
 void EngineState::enqueue(JobSlot slot, core::Time now) {
   RequestClass& request_class = cluster.request_class(jobs[slot].request_class);
-  const std::uint32_t kind = cluster.scans_kinds() ? request_class.kind : RequestClass::mixed_kind;
+  const bool is_watched = cluster.pools() && request_class.is_pinned();
+  const std::uint32_t kind = is_watched              ? RequestClass::pinned_kind
+                             : cluster.scans_kinds() ? request_class.kind
+                                                     : RequestClass::mixed_kind;
   queue.insert(slot, jobs[slot], now, kind);
   if (backfill_queue) backfill_queue->insert(slot, jobs[slot], now, kind);
-  if (request_class.is_pinned()) {
-    pinned_jobs.push_back(slot);
+  if (is_watched) {
+    pinned_jobs.emplace_back(slot, request_class.pinned_node());
+    cluster.watch(request_class.pinned_node());
   } else if (cluster.pools()) {
     cluster.note_waiting(request_class, jobs[slot].job.request.slots);
   }
@@ -78,8 +82,13 @@ void EngineState::enqueue(JobSlot slot, core::Time now) {
 }
 
 void EngineState::dequeue(JobSlot slot) {
+  if (queue.entry(slot).kind == RequestClass::pinned_kind) {
+    const auto pinned =
+        std::ranges::find(pinned_jobs, slot, &std::pair<JobSlot, core::NodeId>::first);
+    cluster.unwatch(pinned->second);
+    pinned_jobs.erase(pinned);
+  }
   queue.erase(slot);
-  std::erase(pinned_jobs, slot);
   if (backfill_queue) backfill_queue->erase(slot);
   if (slurm) slurm->remove(slot);
 }

@@ -57,8 +57,11 @@ struct EngineState {
   OrderedQueue queue;
   std::optional<OrderedQueue> backfill_queue;  ///< where the backfill pass has an order of its own
   RunningJobs running;
-  std::optional<JobsByNode> jobs_by_node;  ///< where work is spread
-  std::vector<JobSlot> pinned_jobs;        ///< that wait
+  std::optional<JobsByNode> jobs_by_node;                     ///< where work is spread
+  std::vector<std::pair<JobSlot, core::NodeId>> pinned_jobs;  ///< that wait, where nodes are pooled
+  // `Cluster::last_watched_change` when none of them had room, and when none was hopeless.
+  std::uint64_t pinned_refused_at = 0;
+  std::uint64_t pinned_kept_at = 0;
   ProjectedNodes projected;
   std::optional<HeadReservation> reservation;  ///< of EASY, kept from pass to pass while current
   /// While the reservation is current, jobs that were refused a start would be refused again, so

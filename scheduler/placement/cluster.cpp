@@ -13,6 +13,7 @@ void Cluster::assess_all() {
   forget_unused_apart();
   for (const auto& [request, index] : request_class_of_) assess(request_classes_[index]);
   ++layout_;
+  last_watched_change_ = ++releases_;
   has_lost_slack_ = true;
   if (pools()) return;
   for (const auto& [key, index] : apart_of_) set_apart(request_classes_[index]);
@@ -21,7 +22,6 @@ void Cluster::assess_all() {
 void Cluster::prefer(NodePreference preference) {
   settle();
   preference_ = std::move(preference);
-  last_node_change_ = ++releases_;
   assess_all();
 }
 
@@ -38,7 +38,7 @@ std::uint32_t Cluster::find_or_add(const core::Request& request) {
   added = RequestClass{};
   added.request = key;
   added.kind = RequestClass::mixed_kind;
-  if (base_of_kind_.size() < RequestClass::mixed_kind) {
+  if (base_of_kind_.size() < RequestClass::pinned_kind) {
     added.kind = static_cast<std::uint32_t>(base_of_kind_.size());
     base_of_kind_.push_back(last_interned_);
     ++added.jobs;  // so that it is never forgotten
@@ -292,7 +292,7 @@ void Cluster::release(std::span<const Piece> pieces, const RequestClass& request
     free_cores_ -= node_class.free_cores();
     node_class.release(piece.nodes, amount_per_node(piece, request_class));
     for (std::uint32_t node = piece.nodes.first; pools() && node <= piece.nodes.last; ++node) {
-      last_release_[node_class.id_of(node).value % last_release_.size()] = releases_;
+      note_if_watched(node_class.id_of(node));
     }
     note_change(piece.node_class);
     free_cores_ += node_class.free_cores();

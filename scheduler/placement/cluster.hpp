@@ -20,6 +20,7 @@
 #include "scheduler/placement/request_class.hpp"
 #include "scheduler/placement/scored_classes.hpp"
 #include "scheduler/placement/small_domains.hpp"
+#include "scheduler/placement/watched_nodes.hpp"
 #include "scheduler/policy.hpp"
 
 namespace nexa::scheduler {
@@ -55,8 +56,12 @@ enum class NodeChoice : std::uint8_t {
 class Cluster {
  public:
   explicit Cluster(NodePreference preference, std::shared_ptr<const core::Site> site = nullptr,
-                   NodeChoice choice = NodeChoice::packed, bool has_lottery = false)
-      : preference_(std::move(preference)), site_(std::move(site)), choice_(choice) {
+                   NodeChoice choice = NodeChoice::packed, bool has_lottery = false,
+                   bool counts_busy_cores = false)
+      : preference_(std::move(preference)),
+        site_(std::move(site)),
+        choice_(choice),
+        counts_busy_cores_(counts_busy_cores) {
     if (has_lottery) lottery_.emplace();
   }
 
@@ -116,6 +121,11 @@ class Cluster {
   /// caller then notes all waiting jobs again, after `reset_slack`. Only where nodes are pooled.
   [[nodiscard]] bool has_lost_slack() const { return has_lost_slack_; }
   void reset_slack();
+  /// A pinned job begins or ceases to wait for its node. Only where nodes are pooled.
+  void watch(core::NodeId node);
+  void unwatch(core::NodeId node) { watched_.remove(node); }
+  /// Grows whenever a watched node may have got room, or may suit other requests than before.
+  [[nodiscard]] std::uint64_t last_watched_change() const { return last_watched_change_; }
   /// Bit k: a slot of the base of kind k could start now. Only the bits of `kinds` are computed.
   std::uint64_t kinds_with_room(std::uint64_t kinds);
 
@@ -274,7 +284,7 @@ class Cluster {
   void advance_turns(std::span<const Piece> pieces, const RequestClass& request_class);
   template <class Visit>
   void for_each_with_room(const RequestClass& request_class, std::span<const Candidate> candidates,
-                          bool only_idle, Visit visit) const;
+                          std::uint32_t most_busy, Visit visit) const;
   void find_ties(RequestClass& request_class, std::span<const NodeScore> scores) const;
   [[nodiscard]] std::size_t first_of_tied(std::span<const Candidate> tied) const;
   [[nodiscard]] bool starts_at_random(std::uint32_t class_index,
@@ -288,6 +298,9 @@ class Cluster {
     if (request_class.keeps_apart() && request_class.layout != layout_) set_apart(request_class);
   }
   void pin(RequestClass& pinned) const;
+  void note_if_watched(core::NodeId node) {
+    if (watched_.may_contain(node)) last_watched_change_ = ++releases_;
+  }
   void avoid_nodes(RequestClass& request_class) const;
   void index_domains();
   std::uint32_t new_request_class();
@@ -302,6 +315,7 @@ class Cluster {
   NodePreference preference_;
   std::shared_ptr<const core::Site> site_;
   NodeChoice choice_;
+  bool counts_busy_cores_;  ///< see `LeastBusy`
   SmallDomains small_domains_;
   std::optional<NodeLotteries> lottery_;
   std::vector<NodeArrival> arrivals_;
@@ -327,10 +341,9 @@ class Cluster {
   std::vector<DomainsOfClass> domains_of_;  ///< by node class, as `classes_in_` has them
   std::uint64_t free_cores_ = 0;
   std::uint64_t releases_ = 0;
-  std::uint64_t last_node_change_ = 0;  ///< `releases_` at its last cause other than a release
-  /// Where nodes are pooled: `releases_` at the last release on a node, by its ID modulo the size.
-  std::vector<std::uint64_t> last_release_ = std::vector<std::uint64_t>(pools() ? 4096 : 0);
-  std::uint64_t changes_ = 1;  ///< grows with every change of what is free
+  WatchedNodes watched_;
+  std::uint64_t last_watched_change_ = 0;  ///< a value of `releases_`
+  std::uint64_t changes_ = 1;              ///< grows with every change of what is free
   std::uint32_t offline_nodes_ = 0;
   std::uint64_t layout_ = 1;  ///< grows when nodes come, go or change their class
   std::uint64_t allocations_ = 0;

@@ -148,7 +148,7 @@ void Cluster::set_apart(RequestClass& apart) {
 /// Avoids all but one node, and that too if it lies in another of the domains.
 void Cluster::pin(RequestClass& pinned) const {
   const RequestClass& base = request_classes_[pinned.base];
-  const core::NodeId id{pinned.domains.back().id};
+  const core::NodeId id = pinned.pinned_node();
   const auto place = find_location(id);
   const bool is_usable = place != locations_.end() && !lies_in(id, spec_of(id), pinned.domains);
   pinned.capacity_slots = is_usable ? base.slots_per_idle_node[place->node_class] : 0;
@@ -216,11 +216,16 @@ std::uint64_t Cluster::slots_avoided(const RequestClass& request_class, std::uin
   return slots;
 }
 
-/// Many control jobs may wait for their nodes, and every pass asks for each of them.
+void Cluster::watch(core::NodeId node) {
+  watched_.add(node);
+  note_if_watched(node);
+}
+
+/// Many control jobs may wait for their nodes, and a pass may ask for each of them.
 bool Cluster::is_refused_quickly(const RequestClass& apart, std::uint64_t slots) {
-  if (pools() && apart.is_pinned() && apart.slots_free < slots) {
-    const std::uint64_t release = last_release_[apart.domains.back().id % last_release_.size()];
-    if (std::max(release, last_node_change_) <= apart.sum_releases) return true;
+  if (apart.slots_free < slots && last_watched_change_ <= apart.sum_releases && apart.is_pinned() &&
+      watched_.may_contain(apart.pinned_node())) {
+    return true;
   }
   return available(request_classes_[apart.base]) < slots;
 }
@@ -233,7 +238,7 @@ std::uint64_t Cluster::available_apart(RequestClass& apart) {
   apart.sum_releases = releases_;
   if (apart.is_pinned()) {
     if (apart.capacity_slots == 0) return apart.slots_free = 0;
-    const auto place = find_location(core::NodeId{apart.domains.back().id});
+    const auto place = find_location(apart.pinned_node());
     const NodeClass& node_class = classes_[place->node_class];
     const Level& level = node_class.level_of(place->node);
     return apart.slots_free =

@@ -1,6 +1,7 @@
 // The part of the cluster that draws nodes by lottery.
 
 #include "scheduler/placement/cluster.hpp"
+#include "scheduler/placement/least_busy.hpp"
 #include "scheduler/placement/suitability.hpp"
 
 namespace nexa::scheduler {
@@ -11,41 +12,70 @@ std::uint32_t slots_at_level(const RequestClass& request_class, const NodeClass&
   return level.offline ? 0 : slots_on_node(request_class, node_class.spec().capacity, level.free);
 }
 
-struct Supply {
-  std::uint64_t slots = 0;
-  std::uint64_t idle_nodes = 0;
-  std::uint64_t nodes_with_room = 0;
-};
+std::uint32_t busy_cores(const NodeClass& node_class, const Level& level) {
+  if (&level == node_class.idle_level()) return 0;
+  return std::max(node_class.spec().capacity.cores - level.free.cores, 1U);
+}
 
-Supply supply_of(std::span<const NodeClass> classes, const RequestClass& request_class,
-                 std::span<const Candidate> candidates) {
-  Supply supply;
+/// Returns the free slots of the candidates, and adds their nodes with room to `nodes`.
+std::uint64_t count_supply(std::span<const NodeClass> classes, const RequestClass& request_class,
+                           std::span<const Candidate> candidates, LeastBusy& nodes) {
+  std::uint64_t slots = 0;
   for (const Candidate& candidate : candidates) {
     if (candidate.slots_free == 0) continue;
     const NodeClass& node_class = classes[candidate.node_class];
-    supply.slots += candidate.slots_free;
-    if (const Level* const idle = node_class.idle_level()) supply.idle_nodes += idle->count;
+    slots += candidate.slots_free;
     for (const std::uint32_t index : node_class.order()) {
       const Level& level = node_class.level(index);
       if (slots_at_level(request_class, node_class, level) != 0)
-        supply.nodes_with_room += level.count;
+        nodes.add(busy_cores(node_class, level), level.count);
     }
   }
-  return supply;
+  return slots;
 }
+
+/// A replica of several slots takes all the room of each node that is drawn. So that a node gains
+/// no work by declaring more cores, its chance to go first is in inverse proportion to its share.
+class EqualShares {
+ public:
+  EqualShares(const RequestClass& terms, std::span<const Candidate> candidates, std::uint32_t slots,
+              Ticket ticket)
+      : terms_(terms), slots_(slots), ticket_(ticket) {
+    for (const Candidate& candidate : candidates) {
+      if (candidate.slots_free == 0) continue;
+      smallest_ = std::min(smallest_, share_of(candidate.node_class));
+      largest_ = std::max(largest_, share_of(candidate.node_class));
+    }
+  }
+
+  [[nodiscard]] bool are_uneven() const { return smallest_ < largest_; }
+  [[nodiscard]] bool goes_first(core::NodeId node, std::uint32_t node_class) const {
+    return number_of(~ticket_, node.value) % share_of(node_class) < smallest_;
+  }
+  [[nodiscard]] std::uint32_t share_of(std::uint32_t node_class) const {
+    return std::min(terms_.slots_per_idle_node[node_class], slots_);
+  }
+
+ private:
+  const RequestClass& terms_;
+  std::uint32_t slots_;
+  Ticket ticket_;
+  std::uint32_t smallest_ = UINT32_MAX;
+  std::uint32_t largest_ = 0;
+};
 
 }  // namespace
 
 template <class Visit>
 void Cluster::for_each_with_room(const RequestClass& request_class,
-                                 std::span<const Candidate> candidates, bool only_idle,
+                                 std::span<const Candidate> candidates, std::uint32_t most_busy,
                                  Visit visit) const {
   for (const Candidate& candidate : candidates) {
     if (candidate.slots_free == 0) continue;
     const NodeClass& node_class = classes_[candidate.node_class];
     for (const std::uint32_t index : node_class.order()) {
       const Level& level = node_class.level(index);
-      if (only_idle && &level != node_class.idle_level()) continue;
+      if (busy_cores(node_class, level) > most_busy) continue;
       if (level.count == 0 || slots_at_level(request_class, node_class, level) == 0) continue;
       level.nodes.for_each_lowest(level.count, [&](core::Interval nodes) {
         for (std::uint32_t node = nodes.first; node <= nodes.last; ++node) {
@@ -79,33 +109,53 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
     return missing == 0;
   };
   if (request_class.is_pinned()) {
-    const core::NodeId id{request_class.domains.back().id};
+    const core::NodeId id = request_class.pinned_node();
     return is_usable(*find_location(id)) && take(id);
   }
   const NodeLottery& lottery = lottery_->from_bucket(terms.request.min_trust);
   for (std::uint32_t first = 0; missing != 0 && first < terms.candidates.size();) {
     const auto rank = std::span(terms.candidates).subspan(first, terms.candidates[first].tied);
-    const Supply supply = supply_of(classes_, request_class, rank);
-    const auto draw_from = [&](bool only_idle) {
+    LeastBusy nodes(counts_busy_cores_);
+    const std::uint64_t free_slots = count_supply(classes_, request_class, rank, nodes);
+    const auto draw_from = [&](std::uint32_t most_busy, std::uint64_t supply, auto is_wanted) {
       const auto is_eligible = [&](core::NodeId id) {
         const Location& place = *find_location(id);
         const NodeClass& node_class = classes_[place.node_class];
         node_class.prefetch(place.node);
         return terms.candidate_of[place.node_class] - first < rank.size() &&
-               (!only_idle || &node_class.level_of(place.node) == node_class.idle_level()) &&
-               is_usable(place);
+               busy_cores(node_class, node_class.level_of(place.node)) <= most_busy &&
+               is_wanted(place) && is_usable(place);
       };
       const auto list = [&](auto visit) {
-        for_each_with_room(request_class, rank, only_idle, visit);
+        for_each_with_room(request_class, rank, most_busy, visit);
       };
-      return lottery.draw(ticket, only_idle ? supply.idle_nodes : supply.slots, is_eligible, list,
-                          take);
+      return supply != 0 && lottery.draw(ticket, supply, is_eligible, list, take);
     };
-    const bool is_placed =
-        slots == 1 &&
-        draws_idle_first(terms.request.ignores_scores, supply.idle_nodes, supply.nodes_with_room) &&
-        draw_from(true);
-    if (!is_placed && supply.slots != 0) draw_from(false);
+    const auto any = [](const Location&) { return true; };
+    const EqualShares shares(terms, rank, slots, ticket);
+    if (counts_busy_cores_ && shares.are_uneven()) {
+      const std::uint32_t most_busy =
+          nodes.preferred(true).value_or(LeastBusy::Preferred{UINT32_MAX}).most_busy;
+      // The less busy half goes first, and within each half the nodes that `shares` picks. Last
+      // come those that were measured to run so many cores slowly.
+      const auto turn_of = [&](const Location& place) {
+        const NodeClass& node_class = classes_[place.node_class];
+        const std::uint32_t widest = node_class.spec().widest_fast_slot;
+        if (widest != 0 &&
+            widest < shares.share_of(place.node_class) * terms.request.per_slot.cores)
+          return 4;
+        return (busy_cores(node_class, node_class.level_of(place.node)) > most_busy ? 2 : 0) +
+               (shares.goes_first(place.id, place.node_class) ? 0 : 1);
+      };
+      for (int turn = 0; turn <= 4 && missing != 0; ++turn) {
+        draw_from(UINT32_MAX, free_slots,
+                  [&](const Location& place) { return turn_of(place) == turn; });
+      }
+    } else {
+      const auto least = slots == 1 ? nodes.preferred(terms.request.ignores_scores) : std::nullopt;
+      if (!least || !draw_from(least->most_busy, least->nodes, any))
+        draw_from(UINT32_MAX, free_slots, any);
+    }
     first += static_cast<std::uint32_t>(rank.size());
   }
   std::sort(out.begin(), out.end(), [this](const Piece& a, const Piece& b) {

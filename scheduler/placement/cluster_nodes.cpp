@@ -51,10 +51,13 @@ std::vector<core::Interval> Cluster::runs_of_arrivals() const {
 }
 
 void Cluster::settle_nodes() {
-  last_node_change_ = ++releases_;
+  ++releases_;
   ++changes_;
   ++layout_;
-  if (!arrivals_.empty()) settle_arrivals();
+  if (!arrivals_.empty()) {
+    last_watched_change_ = releases_;
+    settle_arrivals();
+  }
   nodes_changed_ = false;
   if (pools() && follow_counts()) return;
   views_.clear();
@@ -164,7 +167,8 @@ bool Cluster::set_offline(core::NodeId id, bool offline) {
   if (!arrivals_.empty()) settle();
   const auto place = location_of(id);
   if (place == locations_.end()) return false;
-  last_node_change_ = ++releases_;
+  ++releases_;
+  note_if_watched(id);
   ++changes_;
   NodeClass& node_class = classes_[place->node_class];
   free_cores_ -= node_class.free_cores();
@@ -213,6 +217,7 @@ std::optional<NodeMove> Cluster::change_node(core::NodeId id, const core::NodeSp
   } else if (lottery_) {
     lottery_->change_bucket({spec.owner, id}, before.trust_bucket, spec.trust_bucket);
   }
+  note_if_watched(id);
   NodeMove move{.from_class = place->node_class, .from_node = place->node};
   move.to_class = class_of(class_spec_after_change(*place, spec));
   NodeClass& from = classes_[move.from_class];
@@ -251,6 +256,7 @@ bool Cluster::remove_node(core::NodeId id) {
   leave_class(node_class, place->node);
   offline_nodes_ += node_class.offline_count();
   free_cores_ += node_class.free_cores();
+  note_if_watched(id);
   small_domains_.remove(id, place->domains);
   if (lottery_) lottery_->remove({core::OwnerId{place->domains[0]}, id});
   place->node_class = Location::removed;

@@ -4,26 +4,6 @@
 
 namespace nexa::scheduler {
 
-void NodeLottery::add(OwnedNode node) {
-  auto owner = std::lower_bound(owners_.begin(), owners_.end(), node.owner,
-                                [](const Owner& one, core::OwnerId id) { return one.id < id; });
-  if (owner == owners_.end() || owner->id != node.owner) {
-    owner = owners_.insert(owner, Owner{.id = node.owner, .nodes = {}});
-  }
-  owner->nodes.push_back(node.node);
-  core::NodeId* const added = owner->nodes.end() - 1;
-  std::rotate(std::upper_bound(owner->nodes.begin(), added, node.node), added, added + 1);
-}
-
-void NodeLottery::remove(OwnedNode node) {
-  const auto owner =
-      std::lower_bound(owners_.begin(), owners_.end(), node.owner,
-                       [](const Owner& one, core::OwnerId id) { return one.id < id; });
-  if (owner == owners_.end() || owner->id != node.owner) return;
-  owner->nodes.erase_if([&](core::NodeId one) { return one == node.node; });
-  if (owner->nodes.empty()) owners_.erase(owner);
-}
-
 std::uint64_t NodeLottery::few() const {
   return std::uint64_t{1} << (std::bit_width(owners_.size()) / 2);
 }

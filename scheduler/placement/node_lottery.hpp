@@ -5,11 +5,12 @@
 #include <cstdint>
 #include <optional>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "core/containers/prefetch.hpp"
-#include "core/containers/short_list.hpp"
 #include "core/ids.hpp"
+#include "scheduler/placement/owner_list.hpp"
 
 namespace nexa::scheduler {
 
@@ -25,17 +26,6 @@ constexpr std::uint64_t number_of(Ticket ticket, std::uint64_t draw) {
   return bits ^ (bits >> 31U);
 }
 
-/// Idle nodes go first, or a node that declares more cores than it has would get more work. For a
-/// check they must be so many that staying idle at most doubles an accomplice's chance.
-constexpr bool draws_idle_first(bool is_check, std::uint64_t idle, std::uint64_t with_room) {
-  return idle != 0 && (!is_check || 2 * idle >= with_room);
-}
-
-struct OwnedNode {
-  core::OwnerId owner;
-  core::NodeId node;
-};
-
 struct DrawnNode {
   core::NodeId node;
   bool has_room = false;  ///< the replica could start on it now
@@ -46,8 +36,8 @@ struct DrawnNode {
 /// ticket and on which nodes are eligible, not on how a host stores them.
 class NodeLottery {
  public:
-  void add(OwnedNode node);
-  void remove(OwnedNode node);
+  void add(OwnedNode node) { owners_.add(node); }
+  void remove(OwnedNode node) { owners_.remove(node); }
 
   /// Calls `take(node)` for eligible nodes in the drawn order, owner by owner, until it returns
   /// true. Returns false if it never did.
@@ -88,9 +78,7 @@ class NodeLottery {
 
   template <class Visit>
   void for_each(Visit visit) const {
-    for (const Owner& owner : owners_) {
-      for (const core::NodeId node : owner.nodes) visit(OwnedNode{owner.id, node});
-    }
+    owners_.for_each(visit);
   }
 
  private:
@@ -100,10 +88,7 @@ class NodeLottery {
   static constexpr std::uint64_t owner_draws = std::uint64_t{1} << 32U;
   static constexpr std::uint64_t node_draws = std::uint64_t{2} << 32U;
 
-  struct Owner {
-    core::OwnerId id;
-    core::ShortList<core::NodeId, 2> nodes;  ///< ascending
-  };
+  using Owner = OwnerList::Owner;
   struct Entry {
     std::uint64_t of_owner = 0;
     std::uint64_t of_node = 0;
@@ -126,10 +111,11 @@ class NodeLottery {
   template <class Eligible, class Take>
   bool sample(Ticket ticket, Eligible& is_eligible, Take& take) const {
     const std::uint64_t most_misses = 4 * few();
+    const Owner* next = &owner_at(number_of(ticket, 0));
     for (std::uint64_t probe = 0; probe < most_misses + served_.size(); ++probe) {
       const std::uint64_t number = number_of(ticket, probe);
-      const Owner& owner = owner_at(number);
-      core::prefetch_object(owner_at(number_of(ticket, probe + 1)));
+      const Owner& owner = *std::exchange(next, &owner_at(number_of(ticket, probe + 1)));
+      core::prefetch_object(*next);
       if (was_served(owner.id)) continue;
       const std::size_t count = owner.nodes.size();
       const std::optional<std::size_t> first = first_eligible(owner, number, is_eligible);
@@ -159,7 +145,7 @@ class NodeLottery {
     return std::nullopt;
   }
 
-  std::vector<Owner> owners_;  ///< ascending
+  OwnerList owners_;
   mutable std::vector<core::OwnerId> served_;
   mutable std::vector<Entry> entries_;
 };

@@ -42,6 +42,8 @@ struct RequestClass {
   static constexpr std::uint32_t no_candidate = UINT32_MAX;
   /// The first bases have a `kind` each, and all later ones share this one.
   static constexpr std::uint32_t mixed_kind = 63;
+  /// In the queue, of all pinned jobs where nodes are pooled.
+  static constexpr std::uint32_t pinned_kind = 62;
 
   core::Request request;                           ///< `slots` is zero
   core::Resources per_node;                        ///< held beside the slots; see `BatchClass`
@@ -71,6 +73,7 @@ struct RequestClass {
   [[nodiscard]] bool is_pinned() const {
     return !domains.empty() && domains.back().kind == core::DomainKind::other_nodes;
   }
+  [[nodiscard]] core::NodeId pinned_node() const { return core::NodeId{domains.back().id}; }
   /// Whether all nodes of a candidate of the base are avoided.
   [[nodiscard]] bool avoids(std::uint32_t node_class) const {
     return !avoided_classes.empty() &&
