@@ -43,7 +43,8 @@ const WidthLimit* Coordinator::width_limit(core::NodeId node) const {
 
 void Coordinator::State::measure_width(const Contract& contract,
                                        std::span<const SpeedMeter::Run> runs, core::Time now) {
-  const std::uint32_t cores = contract.job.request.per_slot.cores;
+  // Only replicas on one node are timed.
+  const auto cores = static_cast<std::uint32_t>(contract.job.request.cores());
   if (cores == 1 || runs.size() < 2 || runs.back().timed_out) return;
   const SpeedMeter::Run& fastest = runs.back();
   for (const SpeedMeter::Run& run : runs) {
@@ -64,7 +65,8 @@ void Coordinator::State::on(const validator::Verdict& verdict, core::Time now) {
   runs.clear();
   for (const Place& place : contract->placed) {
     const bool is_valid = std::ranges::any_of(verdict.replicas, [&](const auto& one) {
-      return one.replica == place.replica && one.state == validator::ReplicaState::valid;
+      return one.replica == place.replica && one.state == validator::ReplicaState::valid &&
+             one.ground != validator::Ground::host_class;
     });
     if (place.took == core::Duration{} || !(is_valid || place.timed_out)) continue;
     const auto later =

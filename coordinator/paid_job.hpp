@@ -30,6 +30,8 @@ struct PaidCopy {
   std::uint32_t quality = 0;      ///< of its node at the start, in basis points
   std::uint32_t valid_in_a_row = 0;
   std::optional<core::Duration> work{};  ///< that it is paid for, in place of its time
+  /// Valid, with a result far from the accepted one. Its time says nothing about the work.
+  bool is_apart = false;
   [[nodiscard]] bool is_paid_by_job() const { return !trusted && !after_verdict; }
 };
 

@@ -243,7 +243,10 @@ ledger::Verdict Paymaster::verdict_of(const Pay& pay) const {
 
 void Paymaster::note_states(Pay& pay, std::span<const validator::ReplicaVerdict> replicas) {
   for (const validator::ReplicaVerdict& verdict : replicas) {
-    if (Copy* copy = find(pay, verdict.replica)) copy->state = verdict.state;
+    Copy* const copy = find(pay, verdict.replica);
+    if (copy == nullptr) continue;
+    copy->state = verdict.state;
+    copy->is_apart = verdict.ground == validator::Ground::host_class;
   }
 }
 

@@ -22,7 +22,8 @@ Timing timing_of(const PaidCopy& copy) {
           .was_alone = copy.was_alone,
           .was_unusual = copy.was_unusual,
           .cores = static_cast<std::uint32_t>(
-              std::clamp<std::uint64_t>(cores_of(use.usage), 1, UINT32_MAX))};
+              std::clamp<std::uint64_t>(cores_of(use.usage), 1, UINT32_MAX)),
+          .slowest_speed_ppm = use.slowest_speed_ppm};
 }
 
 /// Only a result that could have stood alone has a chance of an audit. Any other is always
@@ -81,7 +82,8 @@ void Paymaster::measure(Pay& pay, const validator::Verdict& verdict) {
   const auto counted =
       is_accepted ? ledger::ReplicaOutcome::valid : ledger::ReplicaOutcome::user_error;
   const auto counts = [&](const Copy& copy) {
-    return copy.use && outcome_of(copy.state, copy.use->ending, *pay.decision) == counted;
+    return copy.use && !copy.is_apart &&
+           outcome_of(copy.state, copy.use->ending, *pay.decision) == counted;
   };
   timings_.clear();
   for (const Copy& copy : pay.copies) {
@@ -110,7 +112,7 @@ void Paymaster::measure(Pay& pay, const validator::Verdict& verdict) {
 void Paymaster::measure_again(Pay& pay) {
   if (!pay.is_for_work()) return;
   const auto is_valid = [](const Copy& copy) {
-    return copy.use && copy.state == validator::ReplicaState::valid;
+    return copy.use && !copy.is_apart && copy.state == validator::ReplicaState::valid;
   };
   timings_.clear();
   for (const Copy& copy : pay.copies) {

@@ -45,6 +45,8 @@ struct ReplicaUse {
   std::uint32_t speed_permille = 1000;
   std::uint32_t price_ppm = ledger::whole_price;  ///< see `ledger::ReplicaReport`
   bool is_paid_by_time = false;                   ///< as the site's own Slurm nodes are
+  /// Of a replica on several nodes: the lowest `Paymaster::speed_ppm` among them. Otherwise zero.
+  std::int64_t slowest_speed_ppm = 0;
 };
 
 /// How a job was decided, as far as it matters for what its replicas are charged.

@@ -63,7 +63,8 @@ void add_speed_sample(std::vector<Sample>& samples, const Sample& sample) {
 }  // namespace
 
 const WorkEstimator::Record* WorkEstimator::find(const Timing& replica) const {
-  if (replica.is_reference || replica.node.value >= nodes_.size()) return nullptr;
+  if (replica.is_reference || replica.is_on_several_nodes() || replica.node.value >= nodes_.size())
+    return nullptr;
   const std::vector<Record>& records = nodes_[replica.node.value];
   const auto found = std::ranges::find(records, width_of(replica), &Record::width);
   return found == records.end() ? nullptr : &*found;
@@ -94,6 +95,7 @@ std::optional<std::int64_t> WorkEstimator::speed_ppm(core::NodeId node) const {
 
 core::Duration WorkEstimator::claim_of(const Timing& replica) const {
   if (replica.is_reference) return at_speed(replica.elapsed, replica.declared_speed());
+  if (replica.is_on_several_nodes()) return at_speed(replica.elapsed, replica.slowest_speed_ppm);
   const Record* const record = find(replica);
   return at_speed(replica.elapsed,
                   record != nullptr && record->median_speed != 0
@@ -180,7 +182,9 @@ void WorkEstimator::compare(std::uint64_t family, std::span<const Timing> replic
     const bool has_scale = is_calibrated(find(own));
     const bool gets_scale = witness.replica->is_reference || is_calibrated(find(*witness.replica));
     const bool knows_better = has_scale && !gets_scale;
-    if (has_scale == gets_scale) note_spread(own, witness);
+    // The time of several nodes says nothing about one of them.
+    const bool is_one_node = !own.is_on_several_nodes();
+    if (is_one_node && has_scale == gets_scale) note_spread(own, witness);
     if (knows_better) witness.weight = 1 + witness.weight / 4;
     if (own.check_ppm < whole_ppm) {
       // A check can be delayed without risk, for example for an accomplice.
@@ -188,7 +192,7 @@ void WorkEstimator::compare(std::uint64_t family, std::span<const Timing> replic
       note_drawn(own, {witness.replica, is_late ? agreed : std::max(agreed, witness.work),
                        witness.weight});
     }
-    if (!own.was_unusual && !knows_better) note_speed(own, witness);
+    if (is_one_node && !own.was_unusual && !knows_better) note_speed(own, witness);
   }
   note_family(families_, family, agreed);
 }
@@ -202,12 +206,14 @@ void WorkEstimator::note_drawn(const Timing& own, const Witness& witness) {
     witness_weights_ /= 2;
   }
   const core::Duration claim = unchecked_work_of(own);
-  Record& record = record_of(own);
   const auto fade_in = [&](core::Duration& sum, core::Duration more) {
     sum += times(more - sum / drawn_memory, witness.weight, full_weight);
   };
-  fade_in(record.shown, witness.work);
-  fade_in(record.elapsed, own.elapsed);
+  if (!own.is_on_several_nodes()) {
+    Record& record = record_of(own);
+    fade_in(record.shown, witness.work);
+    fade_in(record.elapsed, own.elapsed);
+  }
 
   const auto found = accounts_.find(own.owner);
   if (found == accounts_.end()) return;

@@ -36,7 +36,7 @@ struct PayAccount {
 class WorkEstimator final : public WorkModel {
  public:
   void compare(std::uint64_t family, std::span<const Timing> replicas) override;
-  /// At the node's median speed on jobs of this width.
+  /// At the node's median speed on jobs of this width. Several nodes have that of the slowest.
   [[nodiscard]] core::Duration claim_of(const Timing& replica) const override;
   [[nodiscard]] core::Duration bound_by(const Timing& replica) const override;
   /// The lowest claim of the steadiest nodes, within all bounds.

@@ -27,7 +27,9 @@ struct Timing {
   std::uint32_t cores = 1;
   std::uint32_t check_ppm = 1'000'000;  ///< the probability with which its result was compared
   core::JobId job{};
+  std::int64_t slowest_speed_ppm = 0;  ///< see `ReplicaUse`
 
+  [[nodiscard]] bool is_on_several_nodes() const { return slowest_speed_ppm != 0; }
   [[nodiscard]] std::int64_t declared_speed() const { return std::int64_t{speed_permille} * 1000; }
 };
 

@@ -75,7 +75,13 @@ enum class Ground : std::uint8_t {
   undecided,        ///< no class of results has won
   known_answer,     ///< differs from the expected result of a control job
   rounding,         ///< differs from `against` only by rounding: it is paid, but confirms no bits
+  host_class,       ///< differs from `against` as its host class does: paid, and confirms nothing
 };
+
+/// Whether a valid replica differs from the canonical result, through no fault of its node.
+constexpr bool differs_harmlessly(Ground ground) {
+  return ground == Ground::rounding || ground == Ground::host_class;
+}
 
 /// What became of one replica.
 struct ReplicaVerdict {

@@ -11,6 +11,18 @@ constexpr std::uint64_t ppm_per_replica = 1'000'000;
 
 }  // namespace
 
+void ClassEvidence::pair_by(HostClassRule level, core::JobId job, core::Time now,
+                            core::Duration memory) {
+  if (paired_until <= now) {
+    pairing = HostClassRule::none;
+    is_far = false;
+    left_out.clear();
+  }
+  pairing = std::max(pairing, level);
+  paired_until = later(now, memory);
+  learned_from = job;
+}
+
 void Family::note(const Mismatch& mismatch) {
   agreed_run = 0;
   if (mismatch.first == mismatch.second) return;

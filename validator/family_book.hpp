@@ -37,13 +37,21 @@ struct LabelledTally {
 /// How the results of a family depend on the host class.
 struct ClassEvidence {
   static constexpr std::uint32_t divergences_needed = 3;
+  struct LeftOut {
+    core::HostClassId host_class;
+    HostClassRule level = HostClassRule::none;  ///< classes that are alike at it are left out too
+  };
 
   HostClassRule pairing = HostClassRule::none;  ///< the level at which their last bits differ
   core::Time paired_until{};
   core::JobId learned_from{};
   bool have_agreed = false;       ///< unlike classes, once, at least within rounding
   std::uint32_t divergences = 0;  ///< jobs with a host class rule on which they were far apart
+  bool is_far = false;            ///< while it is paired, see `ClassDifferences`
+  std::vector<LeftOut> left_out;  ///< likewise
 
+  /// The results of a job have followed the class, at this level.
+  void pair_by(HostClassRule level, core::JobId job, core::Time now, core::Duration memory);
   /// As a chaotic model does, which amplifies the last bits.
   [[nodiscard]] bool diverge() const { return !have_agreed && divergences >= divergences_needed; }
 };

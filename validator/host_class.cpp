@@ -30,7 +30,8 @@ Threshold ValidatorState::cross_class_chance(JobRecord& job, const Ruling& rulin
   if (!pairing.is_paired(job) || pairing.diverges(job) || config.cross_class_ppm == 0) return 0;
   const std::size_t canonical = results.votes[ruling.canonical].entry;
   job.host_class = class_of(job.replicas[canonical]);
-  if (!pairing.has_unlike_node(job, false)) return 0;
+  if (!pairing.has_unlike_node(job, false) || differences.checks_itself(job, job.host_class))
+    return 0;
   const Threshold usual = cross_class_share(job.host_class);
   // A single result is audited by any class.
   if (ruling.rule == Rule::earned) return job.asks_for_class() ? usual : 0;
@@ -108,7 +109,7 @@ bool ValidatorState::cross_class_wants_more(JobSlot slot, const Ruling& ruling,
   const std::size_t canonical = results.votes[ruling.canonical].entry;
   for (std::size_t i = 0; i < job.replicas.size() && !job.cross_counted; ++i) {
     const ReplicaRecord& replica = job.replicas[i];
-    if (replica.purpose != Purpose::cross_class) continue;
+    if (replica.purpose != Purpose::cross_class || replica.is_repeat()) continue;
     if (!replica.ended) return true;
     if (!replica.has_result || is_unjudged(job, i, canonical)) return false;
     note_sample(job, rounding.close(job, i, canonical));
@@ -136,7 +137,7 @@ bool ValidatorState::wants_second_opinion(JobSlot slot) {
   std::size_t asked = 0;
   core::ShortList<std::size_t, 2> outsiders;
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
-    if (job.replicas[i].purpose != Purpose::cross_class) continue;
+    if (job.replicas[i].purpose != Purpose::cross_class || job.replicas[i].is_repeat()) continue;
     if (!job.replicas[i].ended) return true;
     ++asked;
     if (job.replicas[i].has_result) outsiders.push_back(i);

@@ -55,6 +55,8 @@ struct ReplicaRecord {
   /// It was restricted by host class: to this one, to those that can supply a quorum as this one
   /// can, or, as a cross-class check, to others than this one.
   std::optional<core::HostClassId> confined_to;
+  /// Of a repeat, see `ClassDifferences`: what its class must share with `confined_to`.
+  HostClassRule repeats_at = HostClassRule::none;
   std::uint32_t symptom = 0;  ///< of its error, see `ReplicaFailed`
   std::uint32_t weight = 0;   ///< of its vote, as it was when the result came
   std::uint32_t checks = 0;   ///< checked results of its node, then
@@ -64,6 +66,7 @@ struct ReplicaRecord {
   core::Time deadline = core::never;
   core::Digest digest;
 
+  [[nodiscard]] bool is_repeat() const { return repeats_at != HostClassRule::none; }
   void set_aside(Aside as) {
     aside = as;
     votes = judges = false;
@@ -89,6 +92,7 @@ struct PairRecord {
   std::uint64_t distance = 0;
   bool is_rounding = false;
   bool is_unjudged = false;
+  bool is_far = false;  ///< the two flags above are set although it is, see `ClassDifferences`
 };
 
 enum class JobPhase : std::uint8_t { gone, open, decided };

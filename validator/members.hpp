@@ -14,8 +14,8 @@ NEXA_MEMBERS(validator::ReplicaRecord, state, purpose, ground, placed, ended, ha
              judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
              min_trust, machines_repeat, weight, checks, against, node, more_nodes, deadline,
              digest, kept_off, symptom, aside, reviews, host_class, class_is_exhausted, confined_to,
-             may_repeat);
-NEXA_MEMBERS(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged);
+             may_repeat, repeats_at);
+NEXA_MEMBERS(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged, is_far);
 NEXA_MEMBERS(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
              replicas, rules, value, comparator, job_class, replicated, drawn, cross_checked,
              cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,

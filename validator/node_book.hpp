@@ -79,7 +79,8 @@ struct MachineRecord {
   VestingWindow window;
   std::vector<ActiveEntry> active;
   Suspicion suspicion;
-  core::Time next_rerun{};  ///< of a result that differs by rounding within its host class
+  core::Time next_rerun{};          ///< of a result that differs by rounding within its host class
+  core::Time next_class_finding{};  ///< see `ClassDifferences`
 
   [[nodiscard]] std::uint32_t earned_with(JobClass job_class) const;
   /// Neither expelled nor waiting for the end of a quarantine.

@@ -93,21 +93,34 @@ bool ClassPairing::can_supply(const JobRecord& job, core::HostClassId host_class
   return false;
 }
 
+bool ClassPairing::is_outsider(const JobRecord& job, NodeSlot slot) const {
+  return std::all_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& one) {
+    return !one.placed || are_independent(state_.nodes.node(slot), state_.nodes.node(one.node),
+                                          job.rules.distinct);
+  });
+}
+
+bool ClassPairing::has_node_like(const JobRecord& job, core::HostClassId host_class,
+                                 HostClassRule level, bool trusted) const {
+  return std::ranges::any_of(state_.classes.members(), [&](const auto& one) {
+    return state_.classes.are_alike(one.first, host_class, level) &&
+           std::ranges::any_of(one.second, [&](NodeSlot slot) {
+             return state_.nodes.node(slot).trusted == trusted && state_.nodes.takes_work(slot) &&
+                    is_outsider(job, slot);
+           });
+  });
+}
+
 bool ClassPairing::has_unlike_node(const JobRecord& job, bool must_take_work) const {
-  const auto is_outsider = [&](NodeSlot slot) {
-    return std::all_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& one) {
-      return !one.placed || are_independent(state_.nodes.node(slot), state_.nodes.node(one.node),
-                                            job.rules.distinct);
-    });
-  };
-  return std::any_of(
-      state_.classes.members().begin(), state_.classes.members().end(), [&](const auto& one) {
-        return !state_.classes.are_alike(one.first, job.host_class, job.pairing) &&
-               std::any_of(one.second.begin(), one.second.end(), [&](NodeSlot slot) {
-                 return !state_.nodes.node(slot).trusted &&
-                        (!must_take_work || (state_.nodes.takes_work(slot) && is_outsider(slot)));
-               });
-      });
+  return std::any_of(state_.classes.members().begin(), state_.classes.members().end(),
+                     [&](const auto& one) {
+                       return !state_.classes.are_alike(one.first, job.host_class, job.pairing) &&
+                              std::any_of(one.second.begin(), one.second.end(), [&](NodeSlot slot) {
+                                return !state_.nodes.node(slot).trusted &&
+                                       (!must_take_work ||
+                                        (state_.nodes.takes_work(slot) && is_outsider(job, slot)));
+                              });
+                     });
 }
 
 template <class Predicate>
@@ -121,6 +134,14 @@ bool ClassPairing::avoid_classes(SendReplica& wish, Predicate is_avoided) {
   core::canonicalise(avoid);
   wish.avoid = state_.domain_arena.copy(avoid);
   return true;
+}
+
+core::HostClassId ClassPairing::confine_like(const ReplicaRecord& model, HostClassRule level,
+                                             SendReplica& wish) {
+  const core::HostClassId own = state_.class_of(model);
+  avoid_classes(wish, [&](auto one) { return !state_.classes.are_alike(one, own, level); });
+  if (model.trusted) wish.min_trust = TrustBucket::trusted;
+  return own;
 }
 
 std::optional<core::HostClassId> ClassPairing::confine_to_quorums(const JobRecord& job,
@@ -147,13 +168,19 @@ std::optional<core::HostClassId> ClassPairing::confine(JobRecord& job, SendRepli
   if (wish.purpose == Purpose::cross_class ||
       (job.cross_mismatch && !is_vote && !has_distorted_clock(wish.purpose))) {
     wish.other_than = job.host_class;
-    avoid_classes(
-        wish, [&](auto one) { return state_.classes.are_alike(one, job.host_class, job.pairing); });
+    avoid_classes(wish, [&](auto one) {
+      return state_.classes.are_alike(one, job.host_class, job.pairing) ||
+             (wish.purpose == Purpose::cross_class && state_.differences.is_left_out(job, one));
+    });
     return wish.purpose == Purpose::cross_class ? std::optional(job.host_class) : std::nullopt;
   }
   const bool is_check =
       is_vote ? wish.purpose == Purpose::audit : !has_distorted_clock(wish.purpose);
-  const ReplicaRecord* const anchor = is_check && !diverges(job) ? nullptr : anchor_of(job);
+  const ReplicaRecord* anchor = anchor_of(job);
+  if (is_check && anchor != nullptr && !diverges(job) &&
+      !(is_vote && state_.differences.checks_itself(job, state_.class_of(*anchor)))) {
+    anchor = nullptr;
+  }
   if (anchor != nullptr) {
     const core::HostClassId own = job.host_class = state_.class_of(*anchor);
     const auto is_unlike = [&](auto one) {
@@ -234,7 +261,10 @@ void ClassPairing::review_confined(JobSlot slot, std::size_t index) {
   replica.reviews = std::min<std::uint8_t>(replica.reviews + 1, reviews_per_hour);
   const bool is_overdue = replica.reviews == reviews_per_hour;
   bool is_stuck = false;
-  if (replica.purpose == Purpose::cross_class) {
+  if (replica.is_repeat()) {
+    is_stuck = is_overdue || !has_node_like(job, *replica.confined_to, replica.repeats_at,
+                                            replica.min_trust == TrustBucket::trusted);
+  } else if (replica.purpose == Purpose::cross_class) {
     is_stuck = is_overdue || !has_unlike_node(job, true);
   } else if (anchor == nullptr) {
     is_stuck = !can_supply(job, replica.confined_to.value_or(core::HostClassId{}), false);

@@ -28,7 +28,13 @@ class ClassPairing {
                                 bool trusted) const;
   /// Whether an untrusted node is outside of `JobRecord::host_class`.
   [[nodiscard]] bool has_unlike_node(const JobRecord& job, bool must_take_work) const;
+  /// Whether a node of about this class takes work, and is independent of the job's others.
+  [[nodiscard]] bool has_node_like(const JobRecord& job, core::HostClassId host_class,
+                                   HostClassRule level, bool trusted) const;
 
+  /// Restricts a new replica to about the class of `model`, and returns that class.
+  core::HostClassId confine_like(const ReplicaRecord& model, HostClassRule level,
+                                 SendReplica& wish);
   /// Restricts a new replica by class. Returns its `ReplicaRecord::confined_to`.
   std::optional<core::HostClassId> confine(JobRecord& job, SendReplica& wish, bool is_vote);
   /// Moves the job to another class if its own cannot complete the quorum. True if it did.
@@ -45,6 +51,7 @@ class ClassPairing {
   std::optional<core::HostClassId> confine_to_quorums(const JobRecord& job, SendReplica& wish);
   bool move_to_other_class(JobRecord& job, const ReplicaRecord& anchor);
 
+  [[nodiscard]] bool is_outsider(const JobRecord& job, NodeSlot slot) const;
   [[nodiscard]] bool has_absent_node(core::HostClassId host_class) const;
 
   ValidatorState& state_;

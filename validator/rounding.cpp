@@ -147,6 +147,11 @@ std::optional<Finding> RoundingRules::excuse_by_class(const JobRecord& job, std:
   if (!state_.has_class_rules(job)) return std::nullopt;
   const ReplicaRecord& replica = job.replicas[index];
   const core::HostClassId other = state_.class_of(job.replicas[canonical]);
+  const auto is_far = [&](const PairRecord& pair) {
+    return pair.is_far && pair.a == index && pair.b == canonical;
+  };
+  if (std::ranges::any_of(job.pairs, is_far))
+    return Finding{ReplicaState::valid, Ground::host_class, replica_id(canonical)};
   if (is_rounding_pair(job, index, canonical)) {
     const std::vector<Loss>& losses = state_.nodes.machine_of(replica.node).suspicion.losses;
     const bool has_lost = std::any_of(losses.begin(), losses.end(), [&job](const Loss& loss) {
@@ -181,19 +186,16 @@ void RoundingRules::learn_from_classes(JobRecord& job) {
         is_rounding && replica.trusted && can_confirm(job, i, canonical);
     if (state_.class_of(replica) == own) continue;
     ClassEvidence& known = state_.families.family(job.submitter, job.program, state_.now).classes;
-    if (is_rounding) {
-      if (known.paired_until <= state_.now) known.pairing = HostClassRule::none;
-      known.pairing =
-          std::max(known.pairing, state_.classes.first_difference(state_.class_of(replica), own));
-      known.paired_until = later(state_.now, state_.config.evidence_memory);
-      known.learned_from = job.id;
+    if (is_rounding && replica.ground != Ground::host_class) {
+      known.pair_by(state_.classes.first_difference(state_.class_of(replica), own), job.id,
+                    state_.now, state_.config.evidence_memory);
     }
     const auto repeats_it = [&](std::size_t other) {
       return other != i && state_.equal(job, i, other);
     };
     if (may_be_chaos(job, i, canonical) && replica.votes && any_result(job, repeats_it)) {
       diverged = state_.class_of(replica);
-    } else if (close(job, i, canonical) &&
+    } else if (close(job, i, canonical) && !known.is_far &&
                !state_.classes.are_alike(state_.class_of(replica), own, job.pairing)) {
       known.have_agreed = true;
     }

@@ -78,9 +78,15 @@ bool ValidatorState::avoid_kept_off(const JobRecord& job, SendReplica& wish) {
       if (tally.is_kept_off) machines.push_back(tally.machine);
     }
   }
-  if (machines.empty()) return false;
+  const bool is_far = differences.is_far(job);
+  if (machines.empty() && !is_far) return false;
   std::vector<core::FaultDomain>& avoid = domain_scratch;
   avoid.assign(wish.avoid.begin(), wish.avoid.end());
+  for (const auto& [host_class, members] : classes.members()) {
+    if (is_far && differences.is_left_out(job, host_class))
+      avoid.push_back(core::FaultDomain::of(host_class));
+  }
+  if (machines.empty() && avoid.size() == wish.avoid.size()) return false;
   for (const std::uint32_t machine : machines) {
     for (const NodeSlot name : nodes.machines()[machine].nodes) {
       avoid.push_back(core::FaultDomain::of(nodes.node(name).id));
@@ -91,7 +97,8 @@ bool ValidatorState::avoid_kept_off(const JobRecord& job, SendReplica& wish) {
   return true;
 }
 
-void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size_t> about) {
+void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size_t> about,
+                          HostClassRule repeats_at) {
   JobRecord& job = jobs[slot];
   SendReplica wish;
   wish.job = job.id;
@@ -109,7 +116,9 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   const bool kept_off = is_for_vote(purpose) && avoid_kept_off(job, wish);
   const bool between_classes = job.cross_mismatch && is_for_judge(purpose);
   std::optional<core::HostClassId> confined_to;
-  if (has_class_rules(job)) {
+  if (repeats_at != HostClassRule::none) {
+    confined_to = pairing.confine_like(job.replicas[*about], repeats_at, wish);
+  } else if (has_class_rules(job)) {
     confined_to = pairing.confine(job, wish, is_for_vote(purpose));
   } else if (purpose == Purpose::cross_class || between_classes) {
     wish.other_than = job.host_class;  // such results are compared with a tolerance
@@ -129,6 +138,7 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   replica.judges = is_for_judge(purpose);
   if (about) replica.against = replica_id(*about);
   replica.confined_to = confined_to;
+  replica.repeats_at = repeats_at;
   if (confined_to) pairing.watch_confined(job, job.replicas.size() - 1);
   building.emplace_back(wish);
 }

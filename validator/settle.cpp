@@ -90,7 +90,7 @@ void ValidatorState::take_findings(JobSlot slot, const Case& results, const Sett
     if (!replica.has_result || is_final(replica.state)) continue;
     const Finding finding = finding_of(job, i, results, how);
     if (replica.state == finding.state) {
-      if ((replica.ground == Ground::rounding) == (finding.ground == Ground::rounding)) continue;
+      if (differs_harmlessly(replica.ground) == differs_harmlessly(finding.ground)) continue;
       replica.ground = finding.ground;
       replica.against = finding.against;
       changed.push_back(i);
@@ -172,6 +172,7 @@ void ValidatorState::emit_verdict(const JobRecord& job, const Case& results, Res
 }
 
 void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement& how) {
+  if (differences.awaits_repeats(slot, results.votes[how.canonical].entry)) return;
   JobRecord& job = jobs[slot];
   const bool first_time = job.phase == JobPhase::open;
   const bool is_news =
@@ -203,7 +204,7 @@ void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement&
   for (std::size_t i = 0; i < results.voting; ++i) {
     if ((lost >> i & 1) != 0 && (lost & ~results.equality.row(i)) != 0) class_defect = false;
   }
-  if (class_defect && !pairing.diverges(job)) suspect_class(job);
+  if (class_defect && !pairing.diverges(job) && !differences.is_far(job)) suspect_class(job);
   const bool is_close_to_another =
       rounding.has_support_within_rounding(job, job.canonical.value - 1);
   reward(slot, distinct_domains(results.votes, how.members) + (is_close_to_another ? 1 : 0));

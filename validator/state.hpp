@@ -8,6 +8,7 @@
 #include "core/containers/short_list.hpp"
 #include "validator/agreement.hpp"
 #include "validator/class_book.hpp"
+#include "validator/class_differences.hpp"
 #include "validator/config.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
@@ -147,11 +148,13 @@ struct ValidatorState {
                     std::vector<core::FaultDomain>& domains) const;
 
   // send.cpp
-  void send(JobSlot slot, Purpose purpose, std::optional<std::size_t> about = std::nullopt);
+  /// With `repeats_at`, the replica runs in the class of the replica `about`.
+  void send(JobSlot slot, Purpose purpose, std::optional<std::size_t> about = std::nullopt,
+            HostClassRule repeats_at = HostClassRule::none);
   [[nodiscard]] TrustBucket least_trust(JobRecord& job, Purpose purpose);
   [[nodiscard]] std::span<const core::FaultDomain> domains_to_avoid(const JobRecord& job,
                                                                     Purpose purpose);
-  /// Adds the nodes that are kept off the job's submitter. False if there are none.
+  /// Adds the nodes that are kept off the job's submitter or family. False if there are none.
   bool avoid_kept_off(const JobRecord& job, SendReplica& wish);
   void cancel_outstanding(JobRecord& job);
   /// For a replica that has no node yet.
@@ -308,6 +311,7 @@ struct ValidatorState {
   ClassBook classes;
   ClassPairing pairing{*this};
   RoundingRules rounding{*this};
+  ClassDifferences differences{*this};
   SpotCheckWaits spot_checks{*this};
   FamilyBook families;
   MachineSet losers;  ///< all machines that have losses, and some that had

@@ -55,8 +55,9 @@ NEXA_STORED(validator::VoteCounts, compared, lost);
 NEXA_STORED(validator::Mismatch, first, second, first_lost, trusted, time, compared_before,
             all_before);
 NEXA_STORED(validator::LabelledTally, machine, compared, lost, is_kept_off);
-NEXA_STORED(validator::ClassEvidence, pairing, paired_until, learned_from, have_agreed,
-            divergences);
+NEXA_STORED(validator::ClassEvidence::LeftOut, host_class, level);
+NEXA_STORED(validator::ClassEvidence, pairing, paired_until, learned_from, have_agreed, divergences,
+            is_far, left_out);
 NEXA_STORED(validator::Family, last_seen, compared, lost, agreed, disagreed, agreed_run,
             nondeterministic_until, crashes_until, mismatches, tallies, arbiters_agreed,
             arbiters_differed, classes);
@@ -124,7 +125,7 @@ NEXA_STORED(validator::MachineRecord, id, owner, nodes, trusted, bucket, earned,
             earned_needed, owner_history, evidence, valid, invalid, inconclusive, judged, aborted,
             intermittent, errors, wrong, late, strikes, soft_strikes, inherited, expelled,
             quarantined_until, quarantined_for, capped, in_flight, boinc_consecutive_valid,
-            poco_score, lean, window, active, suspicion, next_rerun);
+            poco_score, lean, window, active, suspicion, next_rerun, next_class_finding);
 NEXA_STORED(validator::OwnerRecord, expelled, admissions, next_admission);
 NEXA_STORED(validator::NodeCounts, newcomers, established, trusted);
 NEXA_STORED(validator::CrowdBlame::Member, right, wrong_alone, wrong_crowds, suspicion_ppm,
@@ -163,7 +164,7 @@ NEXA_STORED_BY_HAND(validator::ValidatorState) {
   NEXA_ASSERT(stored.building.empty(), "all decisions are taken before a snapshot");
   NEXA_STORE_ALL_BUT((config, building, shown, forgotten, batch, fresh_draw, domain_arena,
                       verdict_arena, domain_scratch, other_domain_scratch, verdict_scratch,
-                      machine_scratch, losers, pairing, rounding, spot_checks),
+                      machine_scratch, losers, pairing, rounding, differences, spot_checks),
                      lottery, nodes, jobs, families, dirty, deadlines, host_classes, now, undecided,
                      suspect_tokens, newcomer_tokens, mean_value, values_seen, epochs_to_end,
                      seed_is_committed, is_reloaded, classes);

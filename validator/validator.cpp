@@ -95,6 +95,12 @@ std::optional<std::uint32_t> Validator::reputation(core::NodeId node) const {
   return reputation_ppm(state_->nodes.machine_of(slot).evidence);
 }
 
+std::vector<core::JobId> Validator::families_closed_to(core::NodeId node) const {
+  const NodeSlot slot = state_->nodes.find(node);
+  if (slot == no_slot || state_->nodes.node(slot).trusted) return {};
+  return state_->differences.families_closed_to(state_->nodes.node(slot).host_class);
+}
+
 bool Validator::is_doubted(core::NodeId node) const {
   const NodeSlot slot = state_->nodes.find(node);
   if (slot == no_slot) return true;

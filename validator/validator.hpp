@@ -62,6 +62,8 @@ class Validator {
   /// Its `reputation_ppm` alone, without memory being asked for; nothing for an unknown node.
   [[nodiscard]] std::optional<std::uint32_t> reputation(core::NodeId node) const;
 
+  /// The families whose votes avoid the node's host class, each by a job that showed the reason.
+  [[nodiscard]] std::vector<core::JobId> families_closed_to(core::NodeId node) const;
   /// Whether it has lost votes or failed jobs that it has not been cleared of, or is kept off jobs.
   [[nodiscard]] bool is_doubted(core::NodeId node) const;
   /// The one that waits or runs.

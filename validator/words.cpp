@@ -93,6 +93,8 @@ std::string_view to_text(Ground ground) {
       return "known_answer";
     case Ground::rounding:
       return "rounding";
+    case Ground::host_class:
+      return "host_class";
   }
   return "unknown";
 }

@@ -25,13 +25,15 @@ std::vector<std::string> rounding_lines(const Answered& verdict) {
                   [](const Answered& one) { return flag_in(one, "unjudged"); });
   std::vector<std::string> lines;
   for (const Answered& replica : replicas) {
-    if (text_in(replica, "ground") != "rounding") continue;
+    const std::string ground = text_in(replica, "ground");
+    if (ground != "rounding" && ground != "host_class") continue;
     const std::string own = cell(replica, "host_class");
     lines.push_back(fmt::format(
         "replica {} ({}) differs from the result{} {}; it is paid", cell(replica, "replica"),
         own == accepted ? "same class" : own, own == accepted ? "" : " of " + accepted,
-        is_unjudged ? "by what may be rounding, or in files that were compared only by digest"
-                    : "in the last bits"));
+        ground == "host_class" ? "as its class does"
+        : is_unjudged ? "by what may be rounding, or in files that were compared only by digest"
+                      : "in the last bits"));
   }
   return lines;
 }

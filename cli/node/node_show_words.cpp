@@ -37,6 +37,8 @@ std::string verdict_text(const NodeEvent& event) {
       return state + ", a wrong answer to a control job";
     case Ground::rounding:
       return state + ", differs from " + other_text(event) + " only by rounding";
+    case Ground::host_class:
+      return state + ", differs from " + other_text(event) + " as its host class does";
     case Ground::none:
     case Ground::undecided:
       break;

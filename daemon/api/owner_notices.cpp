@@ -18,6 +18,11 @@ void add_exclusions(const Cluster& cluster, const NodeRecord& node,
         "thirds of its declared speed",
         base::counted(limit->cores, "core"), until_text(limit->until), limit->job.value));
   }
+  for (const core::JobId job : cluster.coordinator().validator().families_closed_to(node.id)) {
+    notices.push_back(fmt::format(
+        "the program of job {} runs on other nodes, because its results depend on the host class",
+        job.value));
+  }
   const auto standing = cluster.coordinator().validator().standing(node.id);
   if (!standing) return;
   if (const std::size_t users = standing->attribution.kept_off.size(); users != 0) {

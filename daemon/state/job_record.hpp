@@ -51,8 +51,7 @@ struct ReplicaRecord {
 
   /// Whether it agrees with the canonical result under the job's comparator.
   [[nodiscard]] bool agrees() const {
-    return verdict.state == validator::ReplicaState::valid &&
-           verdict.ground != validator::Ground::rounding;
+    return verdict.state == validator::ReplicaState::valid && !differs_harmlessly(verdict.ground);
   }
   /// Whether it has ended without a result that could be looked at.
   [[nodiscard]] bool has_failed() const { return phase == ReplicaPhase::ended && !digest; }

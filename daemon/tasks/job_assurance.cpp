@@ -55,7 +55,7 @@ bool is_contradicted(const JobRecord& job, const ReplicaRecord& result) {
     const bool is_evidence = other.digest && other.purpose != validator::Purpose::rerun &&
                              !has_distorted_clock(other.purpose) &&
                              other.verdict.state != validator::ReplicaState::invalid &&
-                             other.verdict.ground != validator::Ground::rounding &&
+                             !differs_harmlessly(other.verdict.ground) &&
                              other.verdict.ground != validator::Ground::expelled;
     return is_evidence && other.digest != result.digest && !was_found_equal(other, result) &&
            !was_found_equal(result, other);

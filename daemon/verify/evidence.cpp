@@ -115,7 +115,7 @@ class BundleMaker {
       has_canonical_ = true;
       verdict.outputs = attestation->outputs;
     }
-    if (replica.state == ReplicaState::valid && replica.ground != Ground::rounding) {
+    if (replica.state == ReplicaState::valid && !differs_harmlessly(replica.ground)) {
       valid_.push_back(&replica);
       valid_outputs_.push_back(std::move(attestation->outputs));
     } else if (replica.state == ReplicaState::invalid && is_about_the_result(replica.ground)) {

@@ -65,8 +65,13 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
   // A replica runs at the pace of its slowest node.
   const Identity& identity = identities_[node.value];
   std::uint32_t speed_permille = identity.speed_permille;
+  std::int64_t slowest_ppm = run.nodes.size() > 1 ? INT64_MAX : 0;
   for (const core::NodeId other : run.nodes) {
-    speed_permille = std::min(speed_permille, identities_[other.value].speed_permille);
+    const std::uint32_t declared = identities_[other.value].speed_permille;
+    speed_permille = std::min(speed_permille, declared);
+    if (slowest_ppm == 0) continue;
+    const auto measured = books_->paymaster().speed_ppm(other);
+    slowest_ppm = std::min(slowest_ppm, measured.value_or(std::int64_t{declared} * 1000));
   }
   const core::Request request = workload_.request_of(job);
   const coordinator::ReplicaUse use{
@@ -77,7 +82,8 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
       .held = now - run.start,
       .owner = identity.owner,
       .speed_permille = speed_permille,
-      .price_ppm = run.price_ppm};
+      .price_ppm = run.price_ppm,
+      .slowest_speed_ppm = slowest_ppm};
   const core::Duration busy = std::max(use.held - run.idled, core::Duration::zero());
   const Books::Effort effort{coordinator::time_of_cores(busy, run.cores_held), run.computed};
   if (books_->replica_ended(run.job, run.replica, node, use, effort, now)) {

@@ -108,6 +108,24 @@ welcome: 100000
         self.assertEqual(self.states(verdict),
                          {"old": "invalid", "new-1": "valid", "new-2": "valid"})
 
+    def test_a_large_difference_is_paid_if_another_node_of_the_class_repeats_it(self):
+        Agent(self, "old2", "--host-class", OLD, prefix=["taskset", "-c", str(CPUS[-1])]).start()
+        for _ in range(40):
+            job, verdict = self.run_job(on_old="0.7")
+            if len({one["host_class"] for one in verdict["replicas"]}) == 2:
+                break
+        self.assertEqual(self.states(verdict),
+                         dict.fromkeys(("old", "old2", "new-1", "new-2"), "valid"))
+        self.assertEqual(verdict["quorum"]["agreeing"], 2)
+        self.assertIn("as its class does", self.succeeds("job", "verdict", job))
+        self.restart_daemon()
+        for node in ("old", "old2", "new-1", "new-2"):
+            self.assertEqual(self.document("node", "show", node)["assessment"]["status"], "ok")
+        _, later = self.run_job(on_old="0.7")
+        self.assertEqual(later["host_classes"]["learned_from"], job)
+        self.assertEqual(len({one["host_class"] for one in later["replicas"]
+                              if one["purpose"] in ("work", "quorum")}), 1)
+
     def test_a_chaotic_model_with_a_dated_log_gets_a_hint_and_then_a_rule(self):
         keys = {"outputs": ["y.txt", "run.log"], "tail": "; date +%FT%T.%N > run.log"}
         _, verdict = self.run_job(on_old="0.7", provider="old", **keys)

@@ -71,6 +71,36 @@ class Economy(common.CommandTest):
                                 economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
             self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, attacker)
 
+    def test_false_cores_bring_no_more_work_on_a_busy_or_young_mesh(self):
+        unlike = [volunteers(f"home{cores}", 50, cores) for cores in (1, 2, 8)]
+        for jobs in ({"jobs": 20000, "load": 0.6}, {"jobs": 8000, "load": 0.3}):
+            run = self.simulate(unlike, jobs, credits={}, attacker={"cores": 2},
+                                economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
+            self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, jobs)
+
+    def test_false_cores_bring_no_larger_share_of_jobs_with_several_slots(self):
+        jobs = {"jobs": 12000, "load": 0.15, "limit": 8,
+                "mix": [{"share": 4}, {"share": 1, "slots": 8}]}
+        for cores in (2, 4):
+            run = self.simulate([volunteers("home", 120, 4)], jobs, credits={},
+                                attacker={"cores": cores},
+                                economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
+            self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, cores)
+
+    def test_a_slow_node_does_not_raise_the_pay_of_a_replica_on_many_nodes(self):
+        self.simulate([volunteers(name, 40, 4) for name in ("lab", "home")]
+                      + [volunteers("old", 10, 4, speed=0.4)],
+                      {"jobs": 8000, "load": 0.1, "limit": 8,
+                       "mix": [{"share": 19}, {"share": 1, "slots": 64}]},
+                      trusted_cores=32, credits={"fee": 0}, outputs={"hdf5": "run.h5"})
+        self.assertAlmostEqual(self.pay_per_work()[0], 1, delta=0.1)
+
+    def test_a_formula_cannot_filter_out_all_checks_by_the_trusted_tier(self):
+        run = self.simulate([volunteers("home", 20, 1)], {"jobs": 200, "load": 0.1}, 8,
+                            {"p_trusted": 1, "p_trusted_newcomers": 1},
+                            policy="easy+formula_filter:value=(node_cores < 2)")
+        self.assertEqual(run["validation"]["trusted_replicas"], 200)
+
     def test_an_order_formula_reads_what_users_have_used(self):
         def starts(key, cores, jobs):
             self.succeeds("sim", "run", "--workload", self.write("w.swf", common.swf(jobs)),

@@ -12,10 +12,10 @@ export function hostClassFacts(verdict: Verdict): [string, string][] {
     ? 'by what may be rounding, or in files that were compared only by digest'
     : 'in the last bits';
   const lines = replicas
-    .filter(({ ground }) => ground === 'rounding')
+    .filter(({ ground }) => ground === 'rounding' || ground === 'host_class')
     .map(
-      ({ replica, host_class: name = 'unknown class' }) =>
-        `replica ${replica} (${name}) differs from the result ${where}; it is paid`,
+      ({ replica, ground, host_class: name = 'unknown class' }) =>
+        `replica ${replica} (${name}) differs from the result ${ground === 'rounding' ? where : 'as its class does'}; it is paid`,
     );
   if (classes.paired_by && classes.learned_from) {
     lines.push(
