@@ -162,10 +162,11 @@ core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point) {
   const bool has_runs = !outcome.search.best.empty();
   if (has_runs && point >= 1 && point <= count) return {};
   return core::make_error(core::ErrorCode::not_found,
-                          has_runs ? fmt::format("the study has no point {}; it has {}", point,
-                                                 base::counted(count, "point"))
-                                   : "the study has no runs yet",
-                          "'nexa tune' runs a study and lists the best points");
+                          has_runs
+                              ? fmt::format("the study has no point {}; it has {}", point,
+                                            base::counted(count, "point"))
+                              : "the study has no runs yet, or not those that its file asks for",
+                          "'nexa tune' makes the missing runs and lists the best points");
 }
 
 StudyOutcome conclude(const formats::Study& study, StudyRuns& runs) {

@@ -102,6 +102,23 @@ std::string sections_yaml(const formats::Study& study, formats::ScenarioSpec spe
   return formats::policy_sections_yaml(*spec.validation, spec.credits);
 }
 
+/// The tuned values for which a policy file has no key, or nothing.
+std::string values_left_out(const formats::Study& study, const tuner::Candidate& candidate,
+                            const std::string& sections) {
+  std::vector<std::string> left_out;
+  for (const auto& [name, value] : study.values_at(candidate.point)) {
+    const std::size_t dot = name.find('.');
+    const std::string section = name.substr(0, dot);
+    const std::string key = name.substr(dot + 1, name.find('.', dot + 1) - dot - 1);
+    const bool is_written =
+        section == "policy" || section == "credits" || name.starts_with("site.settings") ||
+        (section == "validation" &&
+         (dot == std::string::npos || sections.find("\n  " + key + ':') != std::string::npos));
+    if (!is_written) left_out.push_back(fmt::format("{} = {}", name, value));
+  }
+  return base::comma_separated(left_out);
+}
+
 /// A scenario that can be read from any folder.
 std::string scenario_yaml(formats::ScenarioSpec spec) {
   const auto make_absolute = [](std::string& file) {
@@ -164,9 +181,18 @@ Result<TunedPolicy> tuned_policy(const formats::Study& study, const StudyOutcome
   if (!spec) return spec.error();
   auto advice = advice_on(study, outcome, index);
   if (!advice) return advice.error();
+  const std::string sections = sections_yaml(study, *spec);
+  std::string provenance = provenance_yaml(study, outcome, index);
+  const std::string left_out = values_left_out(study, search.candidates[index], sections);
+  if (!left_out.empty() && !study.tunes_attacker()) {
+    provenance += fmt::format("  not_included: {}\n", base::quoted_text(left_out));
+    advice->push_back({"warning",
+                       "a policy file has no key for these tuned values, so set them "
+                       "yourself: " +
+                           left_out});
+  }
   return TunedPolicy{.file = fmt::format("name: {}-{}\n", study.options().name, index + 1) +
-                             provenance_yaml(study, outcome, index) + policy_yaml(spec->policy) +
-                             sections_yaml(study, *spec),
+                             provenance + policy_yaml(spec->policy) + sections,
                      .scenario = scenario_yaml(*spec),
                      .slurm_conf = slurm_conf_lines(*spec),
                      .advice = std::move(*advice)};

@@ -201,30 +201,24 @@ void Books::compare_attacker(const Population& population, std::span<const core:
 
 void Books::find_honest_return(const Population& population,
                                std::span<const core::Credits> profits) {
-  struct Totals {
+  if (!providers_) return;
+  std::uint32_t number = 0;
+  for (const core::NodeGroup& group : platform_.groups) {
     core::Credits earned;
     core::Credits costs;
     bool has_computed = false;
-  };
-  if (!providers_) return;
-  std::map<core::TierId, Totals> tiers;
-  std::uint32_t number = 0;
-  for (const core::NodeGroup& group : platform_.groups) {
-    Totals& tier = tiers[group.spec.tier];
     for (const std::uint32_t end = number + group.count; number < end; ++number) {
       const Machine& machine = machines_[number];
       if (nodes_[machine.name.value].trusted ||
-          population.intent_of(core::NodeId{number}) != core::Intent::honest)
+          population.intent_of(core::NodeId{number}) != core::Intent::honest) {
         continue;
-      tier.earned += machine.earned;
-      tier.costs += machine.earned - profits[number];
-      tier.has_computed = tier.has_computed || machine.computed.count() > 0;
+      }
+      earned += machine.earned;
+      costs += machine.earned - profits[number];
+      has_computed = has_computed || machine.computed.count() > 0;
     }
-  }
-  for (const auto& [id, tier] : tiers) {
-    if (!tier.has_computed || tier.costs <= core::Credits{}) continue;
-    const double ratio =
-        static_cast<double>(tier.earned.micro()) / static_cast<double>(tier.costs.micro());
+    if (!has_computed || costs <= core::Credits{}) continue;
+    const double ratio = static_cast<double>(earned.micro()) / static_cast<double>(costs.micro());
     figures_.honest_return = std::min(ratio, figures_.honest_return.value_or(ratio));
   }
 }

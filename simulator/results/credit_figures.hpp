@@ -68,7 +68,7 @@ struct CreditFigures {
   core::Credits attacker_profit{};
   core::Credits honest_profit{};
 
-  /// What honest providers have earned, by their costs, in the tier where that is lowest. Nothing
+  /// What honest providers have earned, by their costs, in the group where that is lowest. Nothing
   /// if no honest node has computed at a cost.
   std::optional<double> honest_return;
 

@@ -57,6 +57,21 @@ class Rules(daemon_lab.DaemonTest):
         found = self.document("tune", self.reward_study(name="other", requires_profit=False))
         self.assertEqual(found["best"][0]["values"], {"credits.reward.a": "0.1"})
 
+    def test_the_slowest_group_of_providers_keeps_a_profit_too(self):
+        study = self.reward_study()
+        self.write("platform.yaml", PLATFORM + "  - {name: old, count: 2, owners: 2, owner: old, "
+                   "tier: cpu, cores: 2, memory: 4 GiB, speed: 0.75}\n")
+        self.assertEqual(self.document("tune", study)["best"][0]["values"],
+                         {"credits.reward.a": "0.7"})
+
+    def test_apply_names_the_tuned_values_that_a_policy_file_cannot_hold(self):
+        self.succeeds("tune", self.study({"economy": {"stake": {"tune": [10, 50]}}, "validation": {
+            "p_min": {"tune": [0.1, 0.2]}, "screening": {"share": {"tune": [0.01, 0.02]}}}}))
+        self.succeeds("tune", "apply", "study.yaml", "--out", "tuned.yaml")
+        self.assertRegex((self.folder / "tuned.yaml").read_text(),
+                         r'not_included: "economy.stake = \d+, validation.screening.share = [\d.]+"')
+        self.succeeds("policy", "check", "tuned.yaml")
+
     def test_check_finds_what_a_search_cannot_do(self):
         self.fails(2, "tune", self.reward_study(objectives=[{"minimize": COST[:-1]}]), "--check",
                    says=["unknown metric", f"'{COST}'"])
