@@ -35,6 +35,7 @@ class Condition:
     load: float = 0.3
     run_times: tuple[str, str] = ("1m", "10m")
     wide_share: float = 0
+    wide_shape: tuple[str, int] = ("cores", 4)
     trusted_cores: int = AMPLE_CORES
     has_churn: bool = False
     has_free_accounts: bool = False
@@ -43,6 +44,7 @@ class Condition:
 CONDITIONS = {
     "base": Condition(),
     "a fifth of the jobs on 4 cores": Condition(wide_share=0.2, load=0.15),
+    "a fifth of the jobs on 8 slots": Condition(wide_share=0.2, wide_shape=("slots", 8), load=0.15),
     "jobs of 1 s": Condition(run_times=("1s", "1s")),
     "jobs of 10 s to 10 h": Condition(run_times=("10s", "10h")),
     "load 0.1": Condition(load=0.1),
@@ -85,7 +87,8 @@ class Bench:
         groups = [{"name": f"g{number}", "count": NODES_PER_GROUP, "owners": NODES_PER_GROUP,
                    "owner": f"g{number}", "tier": "cpu", "memory": "8 GiB", "declared_speed": 1,
                    **kind} for number, kind in enumerate(kinds)]
-        mix = [{"share": 1 - condition.wide_share}, {"share": condition.wide_share, "cores": 4}]
+        mix = [{"share": 1 - condition.wide_share},
+               dict([("share", condition.wide_share), condition.wide_shape])]
         scenario: Settings = {
             "name": "mesh", "platform": "platform.yaml", "credits": {},
             "economy": {"cost": 0.5, "probation_jobs": 0, "registration_fee": 0},

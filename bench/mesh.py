@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures validated simulations with credits on meshes whose volunteers have one or two nodes.
 
-    mesh.py BUILD_DIR [--quick] [--release NEXA]
+    mesh.py BUILD_DIR [--quick]
 """
 # `inputs` and `measure` have no type annotations.
 # mypy: allow-untyped-calls
@@ -78,32 +78,11 @@ def replica_times(mesh: Mesh, jobs: int, cases: list[Case]) -> list[str]:
             for runs in zip(*rounds, strict=True)]
 
 
-def release_table(mesh: Mesh, release: str, jobs: int) -> str:
-    """The time per replica to that of another program, in alternating runs."""
-    def per_replica(nexa: str, scenario: Path) -> float:
-        cost = measure.run(measure.sim_run(nexa, scenario))
-        return float(1e6 * cost.cpu / json.loads(cost.output)["replicas"])
-
-    rows = []
-    for nodes in SIZES:
-        scenario = mesh.scenario(nodes, jobs, 0.3)
-        rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(5)]
-        base, time = (min(times[side] for times in rounds) for side in (0, 1))
-        rows.append([f"{nodes:,}", f"{base:.1f} µs", f"{time:.1f} µs", f"{time / base:.2f}x"])
-    return str(measure.table(["nodes", "release", "measured", "ratio"], rows))
-
-
 def main() -> None:
-    parser = measure.parser(__doc__)
-    parser.add_argument("--release", help="compare only the time per replica with this nexa")
-    arguments = parser.parse_args()
+    arguments = measure.parser(__doc__).parse_args()
     mesh = Mesh(arguments.build)
     facts = measure.machine(mesh.nexa)
     jobs = 5_000 if arguments.quick else 100_000
-    if arguments.release:
-        text = f"{release_table(mesh, arguments.release, jobs)}\n\n{measure.machine_line(facts)}"
-        measure.publish("mesh-release", text, arguments.quick)
-        return
     rows = [[f"`{policy}`", *replica_times(mesh, jobs, [(nodes, 0.3, policy) for nodes in SIZES])]
             for policy in ("easy", "easy+trusted_first", "easy+cheapest_first")]
     table = measure.table(["time per replica", *(f"{nodes:,} nodes" for nodes in SIZES)], rows)
