@@ -76,10 +76,11 @@ welcome: 100000
                          r"paid.*use all nodes.*rtol=1e-12")
         self.restart_daemon()
         for _ in range(4):
-            _, later = self.run_job()
+            later_job, later = self.run_job()
             expected = {"new-1": "valid", "new-2": "valid"}
             if any(one["purpose"] == "cross_class" for one in later["replicas"]):
                 expected["old"] = "valid"  # drawn for one paired job in a hundred
+                job = later_job
             self.assertEqual(self.states(later), expected)
             self.assertEqual(later["host_classes"]["learned_from"], job)
         self.assertEqual(self.document("node", "show", "old")["strikes"], [])
