@@ -65,8 +65,10 @@ class Rules(daemon_lab.DaemonTest):
                          {"credits.reward.a": "0.7"})
 
     def test_apply_names_the_tuned_values_that_a_policy_file_cannot_hold(self):
-        self.succeeds("tune", self.study({"economy": {"stake": {"tune": [10, 50]}}, "validation": {
-            "p_min": {"tune": [0.1, 0.2]}, "screening": {"share": {"tune": [0.01, 0.02]}}}}))
+        rules = {"p_min": {"tune": [0.1, 0.2]}, "screening": {"share": {"tune": [0.01, 0.02]}}}
+        self.succeeds("tune", self.study(
+            {"economy": {"stake": {"tune": [10, 50]}}, "validation": rules},
+            baselines={"today": {"economy": {"stake": 10}}}))
         self.succeeds("tune", "apply", "study.yaml", "--out", "tuned.yaml")
         self.assertRegex((self.folder / "tuned.yaml").read_text(),
                          r'not_included: "economy.stake = \d+, validation.screening.share = [\d.]+"')
