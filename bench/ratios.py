@@ -16,20 +16,21 @@ import measure
 from compare import check_same
 from mesh import Mesh
 
-ROUNDS = 5
+ROUNDS = 7
+
+Run = tuple[float, str]  # microseconds of CPU time per replica, and the hash of all decisions
 
 
-def per_replica(command: Sequence[str]) -> tuple[float, str]:
-    """Microseconds of CPU time, and the hash of all decisions."""
+def per_replica(command: Sequence[str]) -> Run:
     cost = measure.run(command)
     summary = json.loads(cost.output)
     return 1e6 * cost.cpu / summary["replicas"], summary["command_hash"]
 
 
-def alternate(*commands: Sequence[str]) -> list[tuple[float, str]]:
-    """The best run of each."""
-    rounds = [[per_replica(command) for command in commands] for _ in range(ROUNDS)]
-    return [min(runs) for runs in zip(*rounds, strict=True)]
+def alternate(first: Sequence[str], second: Sequence[str]) -> tuple[Run, Run]:
+    """The round with the median ratio. A virtual machine's speed changes between rounds."""
+    rounds = [(per_replica(first), per_replica(second)) for _ in range(ROUNDS)]
+    return sorted(rounds, key=lambda pair: pair[0][0] / pair[1][0])[ROUNDS // 2]
 
 
 def row(name: str, time: float, base: float, target: float, unit: str = "µs") -> list[str]:
@@ -71,7 +72,7 @@ def easy_row(mesh: Mesh, build: str, jobs: int) -> list[str]:
     trace = inputs.kth_repeated(jobs, str(Path(build, "bench", "data")))
     commands = [measure.replay(mesh.nexa, trace, "cores:100", "easy"),
                 [measure.program(build, "bench", "reference_easy"), trace, "100"]]
-    rounds = [[measure.run(command) for command in commands] for _ in range(3 * ROUNDS)]
+    rounds = [[measure.run(command) for command in commands] for _ in range(2 * ROUNDS + 1)]
     check_same(*(json.loads(cost.output) for cost in rounds[0]))
     ours, theirs = (1000 * statistics.median(cost.wall for cost in costs)
                     for costs in zip(*rounds, strict=True))
