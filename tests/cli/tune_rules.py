@@ -70,8 +70,9 @@ class Rules(daemon_lab.DaemonTest):
             {"economy": {"stake": {"tune": [10, 50]}}, "validation": rules},
             baselines={"today": {"economy": {"stake": 10}}}))
         self.succeeds("tune", "apply", "study.yaml", "--out", "tuned.yaml")
-        self.assertRegex((self.folder / "tuned.yaml").read_text(),
-                         r'not_included: "economy.stake = \d+, validation.screening.share = [\d.]+"')
+        self.assertRegex(
+            (self.folder / "tuned.yaml").read_text(),
+            r'not_included: "economy.stake = \d+, validation.screening.share = [\d.]+"')
         self.succeeds("policy", "check", "tuned.yaml")
 
     def test_check_finds_what_a_search_cannot_do(self):
