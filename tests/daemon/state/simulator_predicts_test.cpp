@@ -131,8 +131,9 @@ class SimulatorPredicts {
       plan_ = plan_job(*cluster_, job, "user1").value();
       workload.request_classes.push_back(plan_.request);
     }
-    // nexad counts jobs from 1, so job 0 asks for what no node has.
-    workload.request_classes.emplace_back().per_slot.cores = 1000;
+    // nexad counts jobs from 1, so job 0 asks for what no node has. It has the mean value of the
+    // others, on which the audit rates depend.
+    workload.request_classes.emplace_back().per_slot.cores = 1080;
     workload.jobs.emplace_back().request_class = 3;
     workload.jobs.back().time_limit = core::seconds(1);
     workload.jobs.back().user = 1;
