@@ -20,7 +20,11 @@ struct FormulaPrice {
                                       "credits for a replica: a formula in parentheses over hours, "
                                       "core_hours, gpu_hours, gib_hours, tier, and a to f"));
     }
-    [[nodiscard]] core::Result<void> check_as_a_whole() const { return check_constants(value); }
+    [[nodiscard]] core::Result<void> check_as_a_whole() const {
+      if (to_text(value) == to_text(Params{}.value))
+        return {};  // each parameter is valid by itself
+      return check_constants(value);
+    }
   } params;
 
   Amount price(const PriceView& view, Factors factors) const {

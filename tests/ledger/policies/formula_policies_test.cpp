@@ -45,7 +45,7 @@ TEST(FormulaReward, StaysBetweenZeroAndItsCap) {
 
 TEST(CreditFormulas, RefuseAConstantThatTheFormulaLacks) {
   EXPECT_FALSE(make_price_policy("formula_price:value=(b * hours),a=2").has_value());
-  EXPECT_FALSE(make_reward_policy("formula_reward:f=0.5").has_value());
+  EXPECT_FALSE(make_reward_policy("formula_reward:f=0.5,value=(2 * price)").has_value());
   EXPECT_TRUE(make_reward_policy("formula_reward:f=0.5,a=1,value=(f * price)").has_value());
 }
 
