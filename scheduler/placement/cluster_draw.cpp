@@ -38,6 +38,8 @@ std::uint64_t count_supply(std::span<const NodeClass> classes, const RequestClas
 /// no work by declaring more cores, its chance to go first is in inverse proportion to its share.
 class EqualShares {
  public:
+  static constexpr int last_turn = 4;
+
   EqualShares(const RequestClass& terms, std::span<const Candidate> candidates, std::uint32_t slots,
               Ticket ticket)
       : terms_(terms), slots_(slots), ticket_(ticket) {
@@ -49,14 +51,21 @@ class EqualShares {
   }
 
   [[nodiscard]] bool are_uneven() const { return smallest_ < largest_; }
-  [[nodiscard]] bool goes_first(core::NodeId node, std::uint32_t node_class) const {
-    return number_of(~ticket_, node.value) % share_of(node_class) < smallest_;
+  /// The nodes with at most `most_busy` cores go first, and within each part those that chance
+  /// picks. Last come the nodes that were measured to run so many cores slowly.
+  [[nodiscard]] int turn_of(core::NodeId node, std::uint32_t index, const NodeClass& node_class,
+                            const Level& level, std::uint32_t most_busy) const {
+    const std::uint32_t widest = node_class.spec().widest_fast_slot;
+    if (widest != 0 && widest < share_of(index) * terms_.request.per_slot.cores) return last_turn;
+    const bool is_picked = number_of(~ticket_, node.value) % share_of(index) < smallest_;
+    return (busy_cores(node_class, level) > most_busy ? 2 : 0) + (is_picked ? 0 : 1);
   }
+
+ private:
   [[nodiscard]] std::uint32_t share_of(std::uint32_t node_class) const {
     return std::min(terms_.slots_per_idle_node[node_class], slots_);
   }
 
- private:
   const RequestClass& terms_;
   std::uint32_t slots_;
   Ticket ticket_;
@@ -136,20 +145,12 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
     if (counts_busy_cores_ && shares.are_uneven()) {
       const std::uint32_t most_busy =
           nodes.preferred(true).value_or(LeastBusy::Preferred{UINT32_MAX}).most_busy;
-      // The less busy half goes first, and within each half the nodes that `shares` picks. Last
-      // come those that were measured to run so many cores slowly.
-      const auto turn_of = [&](const Location& place) {
-        const NodeClass& node_class = classes_[place.node_class];
-        const std::uint32_t widest = node_class.spec().widest_fast_slot;
-        if (widest != 0 &&
-            widest < shares.share_of(place.node_class) * terms.request.per_slot.cores)
-          return 4;
-        return (busy_cores(node_class, node_class.level_of(place.node)) > most_busy ? 2 : 0) +
-               (shares.goes_first(place.id, place.node_class) ? 0 : 1);
-      };
-      for (int turn = 0; turn <= 4 && missing != 0; ++turn) {
-        draw_from(UINT32_MAX, free_slots,
-                  [&](const Location& place) { return turn_of(place) == turn; });
+      for (int turn = 0; turn <= EqualShares::last_turn && missing != 0; ++turn) {
+        draw_from(UINT32_MAX, free_slots, [&](const Location& place) {
+          const NodeClass& own = classes_[place.node_class];
+          return shares.turn_of(place.id, place.node_class, own, own.level_of(place.node),
+                                most_busy) == turn;
+        });
       }
     } else {
       const auto least = slots == 1 ? nodes.preferred(terms.request.ignores_scores) : std::nullopt;
