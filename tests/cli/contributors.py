@@ -18,7 +18,7 @@ SLOW_JOB = {**OFFSITE_JOB, "script": "sleep 1; seq 9 > out.txt"}
 
 class Earnings(AgentTest):
     cluster = agent_lab.QUICK_MESH.replace("dispute_window: 1h",
-                                           "dispute_window: 1s\n  longest_vesting: 8s")
+                                           "dispute_window: 1s\n  longest_vesting: 25s")
 
     def setUp(self):
         super().setUp()
@@ -37,7 +37,7 @@ class Earnings(AgentTest):
         self.assertEqual([work["earned"][at]["credits"] for at in (0, -1)],
                          ["0.000000", node["earnings"]["earned"]])
         self.assertAlmostEqual(node["earnings"]["vested_by_us"] / 1e6,
-                               self.alice.job(self.job)["ended_us"] / 1e6 + 8, delta=0.01)
+                               self.alice.job(self.job)["ended_us"] / 1e6 + 25, delta=0.01)
         self.agents["one"].kill()
         killed = time.time()
         wait_until(lambda: self.node("one")["state"] == "offline")
