@@ -141,8 +141,9 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
       return supply != 0 && lottery.draw(ticket, supply, is_eligible, list, take);
     };
     const auto any = [](const Location&) { return true; };
-    const EqualShares shares(terms, rank, slots, ticket);
-    if (counts_busy_cores_ && shares.are_uneven()) {
+    const bool weighs_sizes = counts_busy_cores_ && slots > 1;
+    const EqualShares shares(terms, weighs_sizes ? rank : rank.first(0), slots, ticket);
+    if (shares.are_uneven()) {
       const std::uint32_t most_busy =
           nodes.preferred(true).value_or(LeastBusy::Preferred{UINT32_MAX}).most_busy;
       for (int turn = 0; turn <= EqualShares::last_turn && missing != 0; ++turn) {
