@@ -2,17 +2,23 @@
 
 #include <cstring>
 
+#include "core/containers/prefetch.hpp"
+
 namespace nexa::core {
 
 std::optional<ByteArena::Handle> ByteArena::allocate(std::uint32_t units) {
   if (units < first_free_.size() && first_free_[units] != handle_limit) {
     const Handle handle = first_free_[units];
     std::memcpy(&first_free_[units], address_of(handle), sizeof(Handle));
+    if (first_free_[units] != handle_limit)
+      prefetch_bytes(address_of(first_free_[units]), units * unit_bytes);
     return handle;
   }
   if (used_units_ + units > chunk_units) {
     if (chunks_.size() == handle_limit / chunk_units) return std::nullopt;
-    chunks_.push_back(std::make_unique_for_overwrite<std::uint8_t[]>(chunk_units * unit_bytes));
+    // One more unit, because `NumberUnpacker` loads whole words.
+    chunks_.push_back(
+        std::make_unique_for_overwrite<std::uint8_t[]>((chunk_units + 1) * unit_bytes));
     used_units_ = 0;
   }
   const auto handle = static_cast<Handle>((chunks_.size() - 1) * chunk_units + used_units_);
@@ -30,6 +36,12 @@ std::optional<ByteArena::Handle> ByteArena::add(std::span<const std::uint8_t> by
   std::memcpy(address, &units, sizeof units);
   std::memcpy(address + sizeof units, bytes.data(), bytes.size());
   return handle;
+}
+
+std::size_t ByteArena::room_of(Handle handle) const {
+  UnitCount units = 0;
+  std::memcpy(&units, address_of(handle), sizeof units);
+  return units * unit_bytes - sizeof units;
 }
 
 void ByteArena::remove(Handle handle) {

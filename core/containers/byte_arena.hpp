@@ -22,6 +22,8 @@ class ByteArena {
   [[nodiscard]] const std::uint8_t* operator[](Handle handle) const {
     return address_of(handle) + sizeof(UnitCount);
   }
+  /// At least the size of the string.
+  [[nodiscard]] std::size_t room_of(Handle handle) const;
 
  private:
   using UnitCount = std::uint16_t;  ///< stored in front of each string

@@ -1,6 +1,7 @@
 #include "core/containers/number_packer.hpp"
 
 #include <bit>
+#include <cstring>
 
 namespace nexa::core {
 namespace {
@@ -14,28 +15,44 @@ std::size_t recent_index(std::uint64_t value) {
   return (value * 0x9e37'79b9'7f4a'7c15) >> (64 - head_bits);
 }
 
+std::uint64_t as_little_endian(std::uint64_t word) {
+  return std::endian::native == std::endian::little ? word : __builtin_bswap64(word);
+}
+
 }  // namespace
 
-void NumberPacker::begin_flags() {
-  constexpr std::size_t most_bytes = 1 + 8 * 9;
-  if (size_ + most_bytes > buffer_.size()) buffer_.resize(2 * (size_ + most_bytes));
-  flags_at_ = size_++;
-  buffer_[flags_at_] = 0;
+NumberPacker::NumberPacker(std::vector<std::uint8_t>& buffer) : buffer_(buffer) {
+  begin_flags(0);
+}
+
+void NumberPacker::begin_flags(std::size_t at) {
+  constexpr std::size_t most_bytes = sizeof(FlagWord) * (1 + 8 * 9) + 8;
+  if (at + most_bytes > buffer_.size()) buffer_.resize(2 * (at + most_bytes));
+  flags_at_ = buffer_.data() + at;
+  next_ = flags_at_ + sizeof(FlagWord);
+  flags_ = 0;
   bit_ = 1;
 }
 
+void NumberPacker::next_flags() {
+  begin_flags(finish().size());
+}
+
+std::span<const std::uint8_t> NumberPacker::finish() {
+  std::memcpy(flags_at_, &flags_, sizeof flags_);
+  return {buffer_.data(), next_};
+}
+
 void NumberPacker::write(std::uint64_t value) {
-  std::uint8_t* const out = buffer_.data() + size_;
+  std::uint8_t* const out = next_++;
   std::uint64_t rest = value >> head_bits;
   if (rest == 0) {
     out[0] = static_cast<std::uint8_t>(value);
-    ++size_;
     return;
   }
   const std::size_t index = recent_index(value);
   if (recent_[index] == value && index != head_mask) {
     out[0] = static_cast<std::uint8_t>(escape_length << head_bits | index);
-    ++size_;
     return;
   }
   recent_[index] = value;
@@ -46,9 +63,16 @@ void NumberPacker::write(std::uint64_t value) {
     length = 8;
     rest = value;
   }
-  // All eight, which compiles to one store.
-  for (unsigned i = 0; i < 8; ++i) out[1 + i] = static_cast<std::uint8_t>(rest >> (8 * i));
-  size_ += 1 + length;
+  rest = as_little_endian(rest);
+  std::memcpy(out + 1, &rest, sizeof rest);
+  next_ = out + 1 + length;
+}
+
+void NumberUnpacker::next_flags() {
+  FlagWord word = 0;
+  std::memcpy(&word, next_, sizeof word);
+  next_ += sizeof word;
+  flags_ = std::uint64_t{1} << (8 * sizeof word) | word;
 }
 
 std::uint64_t NumberUnpacker::read() {
@@ -58,7 +82,8 @@ std::uint64_t NumberUnpacker::read() {
   if (head >> head_bits == escape_length && !is_full_word) return recent_[head & head_mask];
   const unsigned length = is_full_word ? 8 : head >> head_bits;
   std::uint64_t value = 0;
-  for (unsigned i = 0; i < length; ++i) value |= std::uint64_t{next_[i]} << (8 * i);
+  std::memcpy(&value, next_, sizeof value);
+  value = as_little_endian(value) & UINT64_MAX >> (64 - 8 * length);
   next_ += length;
   if (!is_full_word) value = value << head_bits | (head & head_mask);
   recent_[recent_index(value)] = value;

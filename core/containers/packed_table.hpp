@@ -110,10 +110,10 @@ class PackedTable {
   [[nodiscard]] const Record* prefetch(std::uint32_t id, Prefetch what) const {
     const std::uint32_t place = places_.find(id);
     if (place == no_slot) return nullptr;
-    if (what == Prefetch::parts)
-      return is_open(place) ? &open_[place - first_open].record : nullptr;
-    is_open(place) ? prefetch_object(open_[place - first_open].record)
-                   : prefetch_bytes(bytes_[place], 1);
+    if (what == Prefetch::parts && is_open(place)) return &open_[place - first_open].record;
+    is_open(place)
+        ? prefetch_object(open_[place - first_open].record)
+        : prefetch_bytes(bytes_[place], what == Prefetch::record ? 1 : bytes_.room_of(place));
     return nullptr;
   }
 

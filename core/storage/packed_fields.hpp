@@ -117,15 +117,15 @@ class FieldWalker {
 };
 
 template <class Record>
-std::span<const std::uint8_t> RecordCodec<Record>::pack(Record& record,
-                                                        std::vector<std::uint8_t>& buffer) {
+[[gnu::flatten]] std::span<const std::uint8_t> RecordCodec<Record>::pack(
+    Record& record, std::vector<std::uint8_t>& buffer) {
   NumberPacker packer(buffer);
   FieldWalker<NumberPacker>(packer).walk(record);
-  return packer.bytes();
+  return packer.finish();
 }
 
 template <class Record>
-void RecordCodec<Record>::unpack(const std::uint8_t* bytes, Record& record) {
+[[gnu::flatten]] void RecordCodec<Record>::unpack(const std::uint8_t* bytes, Record& record) {
   NumberUnpacker unpacker(bytes);
   FieldWalker<NumberUnpacker>(unpacker).walk(record);
 }
