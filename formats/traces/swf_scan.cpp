@@ -39,6 +39,7 @@ std::uint64_t mask_of(__m128i matches) {
 
 BlockMasks classify(const char* bytes) {
   BlockMasks masks;
+#pragma GCC unroll 4
   for (unsigned i = 0; i < scan_block_bytes; i += 16) {
     __m128i chunk;
     std::memcpy(&chunk, bytes + i, sizeof chunk);
@@ -94,11 +95,13 @@ unsigned count_bits(std::uint64_t bits) {
 /// of which the last ones do not count: a loop of exactly as many turns as there are bits would
 /// end with a mispredicted branch.
 void append(Cuts& cuts, std::uint64_t edges, unsigned base) {
+  constexpr std::uint64_t last_bit = std::uint64_t{1} << 63U;  // saves a test for zero
   const unsigned count = count_bits(edges);
   for (unsigned done = 0; done < count; done += 8) {
+#pragma GCC unroll 8
     for (unsigned i = 0; i < 8; ++i) {
-      cuts.at[cuts.count + done + i] =
-          static_cast<std::uint16_t>(base + static_cast<unsigned>(std::countr_zero(edges)));
+      cuts.at[cuts.count + done + i] = static_cast<std::uint16_t>(
+          base + static_cast<unsigned>(std::countr_zero(edges | last_bit)));
       edges &= edges - 1;
     }
   }
@@ -188,7 +191,8 @@ bool dots_are_in_place(const char* line, const Cuts& cuts) {
 
 }  // namespace
 
-const char* scan_clean_swf_line(const char* line, SwfRecord& record, bool with_details) {
+[[gnu::flatten]] const char* scan_clean_swf_line(const char* line, SwfRecord& record,
+                                                 bool with_details) {
   if constexpr (std::endian::native != std::endian::little) return nullptr;
   Cuts cuts;
   if (!cut(line, cuts) || cuts.count != 2 * scanned_fields) return nullptr;
