@@ -76,9 +76,12 @@ struct FormulaConstants {
                       constant("f", &Params::f)};
   }
 
-  /// A constant that is set, but not in the formula, is most likely a typing error.
+  /// A constant that is set, but not in the formula, is most likely a typing error. The default
+  /// formula is exempt, so that each parameter is valid by itself.
   template <class Names>
-  [[nodiscard]] Result<void> check_constants(const Formula<Names>& formula) const {
+  [[nodiscard]] Result<void> check_constants(const Formula<Names>& formula,
+                                             const Formula<Names>& by_default) const {
+    if (to_text(formula) == to_text(by_default)) return {};
     const std::array constants{a, b, c, d, e, f};
     for (std::size_t i = 0; i < constants.size(); ++i) {
       const std::size_t name = Names::all.size() - constants.size() + i;

@@ -42,6 +42,7 @@ class RewardPolicy {
   virtual void reward(const RewardedJob& job, std::span<const RewardView> views,
                       std::span<Amount> charges, std::span<const Factors> factors) = 0;
   [[nodiscard]] virtual Amount most(Amount price) const = 0;
+  [[nodiscard]] virtual RewardOverrides overrides() const { return {}; }
   /// Writes what it has learnt to a snapshot, or reads it.
   virtual void store(core::Serializer& /*serializer*/) {}
 
@@ -142,6 +143,10 @@ class RewardModel final : public RewardPolicy {
   Amount most(Amount price) const override {
     if constexpr (RaisesReward<P>) return policy_.most(price);
     return price;
+  }
+  RewardOverrides overrides() const override {
+    if constexpr (requires { RewardOverrides{policy_.overrides()}; }) return policy_.overrides();
+    return {};
   }
   void store(core::Serializer& serializer) override {
     if constexpr (requires { policy_.store(serializer); }) policy_.store(serializer);

@@ -21,9 +21,7 @@ struct NodeFormula : core::FormulaConstants {
   }
 
   [[nodiscard]] core::Result<void> check_as_a_whole() const {
-    if (core::to_text(value) == core::to_text(NodeFormula{}.value))
-      return {};  // each parameter is valid by itself
-    return check_constants(value);
+    return check_constants(value, NodeFormula{}.value);
   }
 
   [[nodiscard]] double of(const RequestView& request, const core::NodeSpec& node) const {

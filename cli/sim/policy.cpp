@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -170,13 +171,16 @@ int document_policy(const std::string& name, const GlobalOptions& options) {
   return exit_done;
 }
 
-int report_checked(const std::string& text, const GlobalOptions& options) {
-  if (options.json) {
-    base::print(Json{{"schema", "nexa.policy_check/1"}, {"ok", true}, {"policy", text}}.dump(2) +
-                '\n');
-  } else {
-    base::print("ok: " + text + '\n');
+/// `money` has the price and the reward policy, if a file sets them.
+int report_checked(const std::string& text, const GlobalOptions& options,
+                   const std::map<std::string, std::string>& money = {}) {
+  Json document{{"schema", "nexa.policy_check/1"}, {"ok", true}, {"policy", text}};
+  std::string lines = "ok: " + text + '\n';
+  for (const auto& [kind, policy] : money) {
+    document[kind] = policy;
+    lines += fmt::format("{}: {}\n", kind, policy);
   }
+  base::print(options.json ? document.dump(2) + '\n' : lines);
   return exit_done;
 }
 
@@ -202,11 +206,16 @@ int check_one_policy(const std::string& text_or_file, const GlobalOptions& optio
   base::Diagnostics diagnostics;
   const auto policy = experiment::load_policy_option("policy", text_or_file, diagnostics);
   if (policy) formats::check_policy(*policy, formats::check_policy_component, diagnostics);
-  if (policy) formats::check_sections(*policy, diagnostics);
+  const auto credits =
+      policy ? formats::check_sections(*policy, diagnostics) : formats::CreditSource{};
   if (!diagnostics.ok()) return report_errors(diagnostics, options);
   const auto set = scheduler::parse_policy_set(policy->text);
   if (!set) return report_error(set.error(), options);
-  return report_checked(set->text, options);
+  const formats::KeyPlaces keys = formats::policy_keys(*policy);
+  std::map<std::string, std::string> written;
+  if (keys.contains("credits.price")) written["price"] = credits.price;
+  if (keys.contains("credits.reward")) written["reward"] = credits.reward;
+  return report_checked(set->text, options, written);
 }
 
 int start_policy(const NewPolicy& policy, const GlobalOptions& options) {

@@ -96,11 +96,12 @@ void apply_sections(const PolicyText& policy, std::optional<ValidationSource>& v
   if (keys.contains("credits")) credits = money;
 }
 
-void check_sections(const PolicyText& policy, base::Diagnostics& diagnostics) {
+CreditSource check_sections(const PolicyText& policy, base::Diagnostics& diagnostics) {
   ValidationSource validation;
   validation.trusted_tier.value = "any";
   CreditSource credits;
   apply_sections(policy, validation, credits, diagnostics);
+  return credits;
 }
 
 std::string policy_sections_yaml(ValidationSource validation,

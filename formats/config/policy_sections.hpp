@@ -25,8 +25,8 @@ void apply_sections(const PolicyText& policy, ValidationSource& validation, Cred
 void apply_sections(const PolicyText& policy, std::optional<ValidationSource>& validation,
                     std::optional<CreditSource>& credits, base::Diagnostics& diagnostics);
 
-/// Reports what is wrong with the sections in any cluster.
-void check_sections(const PolicyText& policy, base::Diagnostics& diagnostics);
+/// Reports what is wrong with the sections in any cluster, and returns the credits that they set.
+CreditSource check_sections(const PolicyText& policy, base::Diagnostics& diagnostics);
 
 /// The sections as YAML, with the defaults too, so that no key of a cluster file stays in force.
 /// Only `distinct` is left to the cluster unless it was written, since it depends on the owners.

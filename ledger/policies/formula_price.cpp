@@ -21,9 +21,7 @@ struct FormulaPrice {
                                       "core_hours, gpu_hours, gib_hours, tier, and a to f"));
     }
     [[nodiscard]] core::Result<void> check_as_a_whole() const {
-      if (to_text(value) == to_text(Params{}.value))
-        return {};  // each parameter is valid by itself
-      return check_constants(value);
+      return check_constants(value, Params{}.value);
     }
   } params;
 

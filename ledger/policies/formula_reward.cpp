@@ -26,11 +26,12 @@ struct FormulaReward {
                       "highest reward; a job's hold grows with it"));
     }
     [[nodiscard]] core::Result<void> check_as_a_whole() const {
-      if (to_text(value) == to_text(Params{}.value))
-        return {};  // each parameter is valid by itself
-      return check_constants(value);
+      return check_constants(value, Params{}.value);
     }
   } params;
+  RewardOverrides counted;
+
+  [[nodiscard]] RewardOverrides overrides() const { return counted; }
 
   [[nodiscard]] Amount most(Amount price) const {
     return multiply_divide(price, static_cast<Amount>(std::llround(params.cap * basis_points)),
@@ -38,7 +39,7 @@ struct FormulaReward {
   }
 
   void reward(const RewardedJob& /*job*/, std::span<const RewardView> views,
-              std::span<Amount> charges, std::span<const Factors> factors) const {
+              std::span<Amount> charges, std::span<const Factors> factors) {
     const auto hours = [](core::Duration time) { return core::to_seconds(time) / 3600; };
     for (std::size_t i = 0; i < views.size(); ++i) {
       const RewardView& view = views[i];
@@ -48,13 +49,18 @@ struct FormulaReward {
           hours(view.usage.core_time), hours(view.usage.gpu_time), quality / double{basis_points},
           view.valid_in_a_row, views.size());
       // A gap in the formula is not the node's fault, so the price stands.
-      if (std::isnan(credits)) continue;
+      if (std::isnan(credits)) {
+        ++counted.undefined;
+        continue;
+      }
       constexpr double most_credits = 1e12;
       const auto amount =
           static_cast<Amount>(std::llround(std::clamp(credits, 0.0, most_credits) * 1e6));
       factors[i].add("quality", quality, "basis points");
       factors[i].add("value of the formula", amount, "micro-credits");
       charges[i] = std::min(amount, most(view.price));
+      if (credits < 0) ++counted.negative;
+      if (charges[i] < amount) ++counted.capped;
     }
   }
 };

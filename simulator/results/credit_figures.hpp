@@ -7,6 +7,7 @@
 
 #include "core/behaviour.hpp"
 #include "core/credits.hpp"
+#include "ledger/policy.hpp"
 
 namespace nexa::simulator {
 
@@ -72,6 +73,7 @@ struct CreditFigures {
   /// if no honest node has computed at a cost.
   std::optional<double> honest_return;
 
+  ledger::RewardOverrides overrides;
   std::vector<BehaviourMoney> behaviours;
   std::vector<MoneyFlow> flows;  ///< without empty ones
 };

@@ -59,6 +59,12 @@ class Check(CommandTest):
         self.assertEqual(self.succeeds("policy", "check", "p.yaml"),
                          "ok: sjf+easy:order=saf+lowest_tier\n")
 
+    def test_the_reward_of_a_file_is_shown(self):
+        self.write("p.yaml", "backfill: easy\ncredits: {reward: peer_median}\n")
+        self.assertIn("\nreward: peer_median\n", self.succeeds("policy", "check", "p.yaml"))
+        document = self.document("policy", "check", "p.yaml")
+        self.assertEqual((document["reward"], document.get("price")), ("peer_median", None))
+
     def test_a_price_policy_is_checked_like_the_others(self):
         self.assertEqual(self.succeeds("policy", "check", "linear:fixed=5"), "ok: linear:fixed=5\n")
         self.fails(2, "policy", "check", "linear:fixed=-5", says="expected an integer from 0")
