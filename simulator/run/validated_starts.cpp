@@ -87,7 +87,8 @@ Conduct ValidatedSimulation::conduct_of(Run& run, core::Time now, core::NodeId& 
   Conduct conduct{.ending = Ending::result, .duration = run.run_time};
   responsible = run.nodes.front();
   if (population_.all_honest() && setup_.requesters.empty()) return conduct;
-  for (const core::NodeId node : run.nodes) {
+  for (std::size_t i = 0; i < run.nodes.size(); ++i) {
+    const core::NodeId node = run.nodes[i];
     Assignment task = assignment(run, node, now);
     Conduct of_node = population_.begin(task);
     if (of_node.ending == Ending::result && is_attacker(task.node)) {
@@ -96,7 +97,10 @@ Conduct ValidatedSimulation::conduct_of(Run& run, core::Time now, core::NodeId& 
         return other.handed_in || other.end == core::never;
       });
       task.seed = seed_;
-      const auto cores = static_cast<std::uint32_t>(run.cores_held / run.nodes.size());
+      core::Request part = request_of(run.job);
+      part.slots = scratch_shares_[i].slots_per_node;
+      const auto cores =
+          static_cast<std::uint32_t>(index_.cores_held({&scratch_shares_[i], 1}, part));
       const Attacker::Plan plan =
           attacker_->begin(task, cores, is_check, node, coordinator_.validator());
       of_node.duration = std::max(of_node.duration, plan.duration);
