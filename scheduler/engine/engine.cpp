@@ -25,11 +25,6 @@ void Engine::apply(const Event& event) {
   std::visit([&](const auto& fact) { apply(fact, event.time); }, event.fact);
 }
 
-void Engine::advance_to(core::Time time) {
-  NEXA_ASSERT(time >= last_time_, "events and steps must come in the order of time");
-  last_time_ = time;
-}
-
 void Engine::on(const JobSubmitted& fact, core::Time now) {
   const auto request_class = request_class_for(fact.job, fact.avoid);
   if (!request_class) return;
@@ -45,8 +40,8 @@ void Engine::on(const JobSubmitted& fact, core::Time now) {
 }
 
 /// The request class of a job, which counts it; or nothing, and a rejection, if it can never run.
-std::optional<std::uint32_t> Engine::request_class_for(const core::Job& job,
-                                                       std::span<const core::FaultDomain> avoid) {
+[[gnu::always_inline]] inline std::optional<std::uint32_t> Engine::request_class_for(
+    const core::Job& job, std::span<const core::FaultDomain> avoid) {
   const core::Request& request = job.request;
   NEXA_ASSERT(request.slots > 0 && request.per_slot.cores > 0, "a request must ask for something");
   NEXA_ASSERT(job.time_limit > core::Duration::zero(), "a time limit must be positive");
@@ -338,7 +333,8 @@ std::span<const Command> Engine::step(core::Time now) {
   if (some_may_be_hopeless_ || nodes_have_changed_) reject_hopeless();
   for (const RejectJob& rejection : rejections_) state_->commands.add(rejection);
   rejections_.clear();
-  pass_due_ = issue_cancellations(now);
+  const bool is_overdue = !state_->running.empty() && state_->running.front().planned_end <= now;
+  pass_due_ = (is_overdue || !cancellations_.empty()) && issue_cancellations(now);
   // A pass can only start waiting jobs. A plan is told of what has ended in any case.
   const bool pass_is_pointless = state_->queue.empty() && !state_->plan &&
                                  !(state_->slurm && state_->slurm->has_suspended_jobs());
@@ -355,7 +351,7 @@ void Engine::run_pass(core::Time now) {
   state_->fresh_jobs.clear();
 }
 
-std::optional<core::Time> Engine::next_wakeup() const {
+core::Time Engine::wakeup_or_never() const {
   if (pass_due_) return last_time_;
   core::Time next = core::never;
   if (!state_->running.empty()) next = state_->running.front().planned_end;
@@ -364,7 +360,7 @@ std::optional<core::Time> Engine::next_wakeup() const {
     if (start) next = std::min(next, *start);
   }
   if (state_->slurm) next = std::min(next, state_->slurm->next_wakeup(last_time_));
-  return next == core::never ? std::nullopt : std::optional(next);
+  return next;
 }
 
 std::vector<core::JobId> Engine::waiting() const {
@@ -382,11 +378,9 @@ void Engine::prefetch(core::JobId job) const {
 }
 
 void Engine::prefetch(core::NodeId node, core::Prefetch what) const {
-  if (what == core::Prefetch::record) return state_->cluster.prefetch(node);
-  const auto piece = state_->cluster.piece_of(node);
-  if (!piece) return;
-  state_->cluster.classes()[piece->node_class].prefetch(piece->nodes.first);
-  if (state_->jobs_by_node) state_->jobs_by_node->prefetch(*piece);
+  state_->cluster.prefetch(node, what);
+  if (what == core::Prefetch::record || !state_->jobs_by_node) return;
+  if (const auto piece = state_->cluster.piece_of(node)) state_->jobs_by_node->prefetch(*piece);
 }
 
 std::size_t Engine::queue_length() const {

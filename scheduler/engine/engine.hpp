@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "core/assert.hpp"
 #include "core/containers/prefetch.hpp"
 #include "core/result.hpp"
 #include "core/storage/stored.hpp"
@@ -50,7 +51,12 @@ class Engine {
   std::span<const Command> step(core::Time now);
 
   /// When `step` could matter without new facts: a time limit runs out, a reservation begins.
-  [[nodiscard]] std::optional<core::Time> next_wakeup() const;
+  [[nodiscard]] std::optional<core::Time> next_wakeup() const {
+    const core::Time next = wakeup_or_never();
+    return next == core::never ? std::nullopt : std::optional(next);
+  }
+  /// The same for inner loops, in which g++ passes an optional through memory.
+  [[nodiscard]] core::Time wakeup_or_never() const;
 
   /// Why a job is where it is. Costs a pass over the queue and one over the running jobs.
   [[nodiscard]] Explanation explain(core::JobId job, core::Time now) const;
@@ -101,7 +107,10 @@ class Engine {
   /// The same between steps; rejections and cancellations that are due are not in it.
   [[nodiscard]] EngineImage image_now();
   void restore(const EngineImage& image);
-  void advance_to(core::Time time);
+  void advance_to(core::Time time) {
+    NEXA_ASSERT(time >= last_time_, "events and steps must come in the order of time");
+    last_time_ = time;
+  }
   void on(const JobSubmitted& fact, core::Time now);
   void on(const JobCancelled& fact, core::Time now);
   void on(const NodeAdded& fact, core::Time now);

@@ -220,7 +220,7 @@ class Cluster {
   [[nodiscard]] bool any_offline() const { return offline_nodes_ != 0; }
 
   void check() const;
-  void prefetch(core::NodeId id) const { core::prefetch_element(locations_, id.value); }
+  void prefetch(core::NodeId id, core::Prefetch what) const;
 
  private:
   struct Location {

@@ -40,28 +40,32 @@ class EqualShares {
  public:
   static constexpr int last_turn = 4;
 
-  EqualShares(const RequestClass& terms, std::span<const Candidate> candidates, std::uint32_t slots,
-              Ticket ticket)
+  EqualShares(const RequestClass& terms, std::span<const NodeClass> classes,
+              std::span<const Candidate> candidates, std::uint32_t slots, Ticket ticket)
       : terms_(terms), slots_(slots), ticket_(ticket) {
     for (const Candidate& candidate : candidates) {
       if (candidate.slots_free == 0) continue;
       smallest_ = std::min(smallest_, share_of(candidate.node_class));
       largest_ = std::max(largest_, share_of(candidate.node_class));
+      has_slow_nodes_ |= is_slow(candidate.node_class, classes[candidate.node_class]);
     }
   }
 
-  [[nodiscard]] bool are_uneven() const { return smallest_ < largest_; }
+  [[nodiscard]] bool are_uneven() const { return smallest_ < largest_ || has_slow_nodes_; }
   /// The nodes with at most `most_busy` cores go first, and within each part those that chance
   /// picks. Last come the nodes that were measured to run so many cores slowly.
   [[nodiscard]] int turn_of(core::NodeId node, std::uint32_t index, const NodeClass& node_class,
                             const Level& level, std::uint32_t most_busy) const {
-    const std::uint32_t widest = node_class.spec().widest_fast_slot;
-    if (widest != 0 && widest < share_of(index) * terms_.request.per_slot.cores) return last_turn;
+    if (is_slow(index, node_class)) return last_turn;
     const bool is_picked = number_of(~ticket_, node.value) % share_of(index) < smallest_;
     return (busy_cores(node_class, level) > most_busy ? 2 : 0) + (is_picked ? 0 : 1);
   }
 
  private:
+  [[nodiscard]] bool is_slow(std::uint32_t index, const NodeClass& node_class) const {
+    const std::uint32_t widest = node_class.spec().widest_fast_slot;
+    return widest != 0 && widest < share_of(index) * terms_.request.per_slot.cores;
+  }
   [[nodiscard]] std::uint32_t share_of(std::uint32_t node_class) const {
     return std::min(terms_.slots_per_idle_node[node_class], slots_);
   }
@@ -71,6 +75,7 @@ class EqualShares {
   Ticket ticket_;
   std::uint32_t smallest_ = UINT32_MAX;
   std::uint32_t largest_ = 0;
+  bool has_slow_nodes_ = false;
 };
 
 }  // namespace
@@ -94,6 +99,13 @@ void Cluster::for_each_with_room(const RequestClass& request_class,
       });
     }
   }
+}
+
+void Cluster::prefetch(core::NodeId id, core::Prefetch what) const {
+  if (id.value >= locations_.size()) return;
+  const Location& place = locations_[id.value];
+  if (what == core::Prefetch::record) return core::prefetch_object(place);
+  if (place.node_class != Location::removed) classes_[place.node_class].prefetch(place.node);
 }
 
 bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticket ticket,
@@ -121,6 +133,7 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
     const core::NodeId id = request_class.pinned_node();
     return is_usable(*find_location(id)) && take(id);
   }
+  const auto look_ahead = [this](core::NodeId id, core::Prefetch what) { prefetch(id, what); };
   const NodeLottery& lottery = lottery_->from_bucket(terms.request.min_trust);
   for (std::uint32_t first = 0; missing != 0 && first < terms.candidates.size();) {
     const auto rank = std::span(terms.candidates).subspan(first, terms.candidates[first].tied);
@@ -130,7 +143,6 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
       const auto is_eligible = [&](core::NodeId id) {
         const Location& place = *find_location(id);
         const NodeClass& node_class = classes_[place.node_class];
-        node_class.prefetch(place.node);
         return terms.candidate_of[place.node_class] - first < rank.size() &&
                busy_cores(node_class, node_class.level_of(place.node)) <= most_busy &&
                is_wanted(place) && is_usable(place);
@@ -138,11 +150,11 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
       const auto list = [&](auto visit) {
         for_each_with_room(request_class, rank, most_busy, visit);
       };
-      return supply != 0 && lottery.draw(ticket, supply, is_eligible, list, take);
+      return supply != 0 && lottery.draw(ticket, supply, is_eligible, list, take, look_ahead);
     };
     const auto any = [](const Location&) { return true; };
     const bool weighs_sizes = counts_busy_cores_ && slots > 1;
-    const EqualShares shares(terms, weighs_sizes ? rank : rank.first(0), slots, ticket);
+    const EqualShares shares(terms, classes_, weighs_sizes ? rank : rank.first(0), slots, ticket);
     if (shares.are_uneven()) {
       const std::uint32_t most_busy =
           nodes.preferred(true).value_or(LeastBusy::Preferred{UINT32_MAX}).most_busy;

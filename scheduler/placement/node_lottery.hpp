@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -36,6 +37,10 @@ struct DrawnNode {
 /// ticket and on which nodes are eligible, not on how a host stores them.
 class NodeLottery {
  public:
+  struct NoPrefetcher {
+    void operator()(core::NodeId /*node*/, core::Prefetch /*what*/) const {}
+  };
+
   void add(OwnedNode node) { owners_.add(node); }
   void remove(OwnedNode node) { owners_.remove(node); }
 
@@ -45,11 +50,13 @@ class NodeLottery {
   /// `list(visit)` must visit at least all eligible nodes. `supply` estimates their number, and
   /// selects the method: if they are many, owners are sampled, in constant expected time; otherwise
   /// the listed nodes are sorted. Sampling looks at `nodes_tried` nodes of an owner, so it can miss
-  /// a large owner of which few nodes are eligible.
-  template <class Eligible, class List, class Take>
-  bool draw(Ticket ticket, std::uint64_t supply, Eligible is_eligible, List list, Take take) const {
+  /// a large owner of which few nodes are eligible. `prefetch(node, what)` announces nodes that may
+  /// be sampled next.
+  template <class Eligible, class List, class Take, class Prefetcher = NoPrefetcher>
+  bool draw(Ticket ticket, std::uint64_t supply, Eligible is_eligible, List list, Take take,
+            Prefetcher prefetch = {}) const {
     served_.clear();
-    if (supply > few() && sample(ticket, is_eligible, take)) return true;
+    if (supply > few() && sample(ticket, is_eligible, take, prefetch)) return true;
     entries_.clear();
     list([&](OwnedNode one) {
       if (was_served(one.owner) || !is_eligible(one.node)) return;
@@ -83,6 +90,7 @@ class NodeLottery {
 
  private:
   static constexpr std::size_t nodes_tried = 8;
+  static constexpr std::size_t most_cached_owners = 2000;
   /// Beyond so many owners for one replica, sorting is cheaper than sampling.
   static constexpr std::size_t most_sampled_owners = 32;
   static constexpr std::uint64_t owner_draws = std::uint64_t{1} << 32U;
@@ -108,14 +116,37 @@ class NodeLottery {
     return std::find(served_.begin(), served_.end(), owner) != served_.end();
   }
 
-  template <class Eligible, class Take>
-  bool sample(Ticket ticket, Eligible& is_eligible, Take& take) const {
+  /// Finds the owners of the next probes together, so that their cache misses overlap.
+  template <class Prefetcher>
+  void find_owners(Ticket ticket, std::uint64_t probe, std::span<const Owner*> found,
+                   Prefetcher& prefetch) const {
+    for (const Owner*& owner : found) {
+      owner = &owner_at(number_of(ticket, probe++));
+      core::prefetch_object(*owner);
+    }
+    if (found.size() == 1) return;
+    for (const core::Prefetch what : {core::Prefetch::record, core::Prefetch::parts}) {
+      for (const Owner* const owner : found) {
+        for (std::size_t i = 0; i < std::min<std::size_t>(owner->nodes.size(), 2); ++i)
+          prefetch(owner->nodes[i], what);
+      }
+    }
+  }
+
+  template <class Eligible, class Take, class Prefetcher>
+  bool sample(Ticket ticket, Eligible& is_eligible, Take& take, Prefetcher& prefetch) const {
     const std::uint64_t most_misses = 4 * few();
-    const Owner* next = &owner_at(number_of(ticket, 0));
+    std::array<const Owner*, 8> batch{};
+    std::span<const Owner*> next;
     for (std::uint64_t probe = 0; probe < most_misses + served_.size(); ++probe) {
+      if (next.empty()) {
+        const std::size_t most = owners_.size() > most_cached_owners ? batch.size() : 1;
+        next = std::span(batch).first(std::min<std::size_t>(2 * probe + 2, most));
+        find_owners(ticket, probe, next, prefetch);
+      }
       const std::uint64_t number = number_of(ticket, probe);
-      const Owner& owner = *std::exchange(next, &owner_at(number_of(ticket, probe + 1)));
-      core::prefetch_object(*next);
+      const Owner& owner = *next.front();
+      next = next.subspan(1);
       if (was_served(owner.id)) continue;
       const std::size_t count = owner.nodes.size();
       const std::optional<std::size_t> first = first_eligible(owner, number, is_eligible);

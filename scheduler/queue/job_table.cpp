@@ -39,12 +39,4 @@ void JobTable::remove(JobSlot slot) {
   spare_.push_back(slot);
 }
 
-std::optional<JobSlot> JobTable::find(core::JobId id) const {
-  const std::size_t block = id.value / ids_per_block;
-  if (block >= blocks_.size() || !blocks_[block]) return std::nullopt;
-  const JobSlot slot = blocks_[block]->slots[id.value % ids_per_block];
-  if (slot == no_slot) return std::nullopt;
-  return slot;
-}
-
 }  // namespace nexa::scheduler

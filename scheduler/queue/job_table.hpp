@@ -47,7 +47,13 @@ class JobTable {
   JobSlot add(core::JobId id);
   /// Forgets a job.
   void remove(JobSlot slot);
-  [[nodiscard]] std::optional<JobSlot> find(core::JobId id) const;
+  [[nodiscard, gnu::always_inline]] std::optional<JobSlot> find(core::JobId id) const {
+    const std::size_t block = id.value / ids_per_block;
+    if (block >= blocks_.size() || !blocks_[block]) return std::nullopt;
+    const JobSlot slot = blocks_[block]->slots[id.value % ids_per_block];
+    if (slot == no_slot) return std::nullopt;
+    return slot;
+  }
 
   JobRecord& operator[](JobSlot slot) { return records_[slot]; }
   const JobRecord& operator[](JobSlot slot) const { return records_[slot]; }

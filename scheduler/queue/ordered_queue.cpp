@@ -14,16 +14,23 @@ double OrderedQueue::key_of(const JobView& view, core::Time now) const {
   return key;
 }
 
-void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now,
-                          std::uint32_t kind) {
+[[gnu::flatten]] void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now,
+                                           std::uint32_t kind) {
   const core::Job& job = record.job;
   const JobView view{job.submit, job.time_limit, record.cores, job.request.slots, job.user};
   if (slot >= entry_of_.size()) entry_of_.resize(std::size_t{slot} + 1);
-  const QueueEntry entry{key_of(view, now), record.arrival,       job.time_limit, record.cores,
-                         job.request.slots, record.request_class, slot,           kind};
+  QueueEntry& entry = entry_of_[slot];
+  entry = {0,
+           record.arrival,
+           job.time_limit,
+           record.cores,
+           job.request.slots,
+           record.request_class,
+           slot,
+           kind};
+  entry.key = key_of(view, now);
   ++kind_counts_[kind];
   kinds_ |= std::uint64_t{1} << kind;
-  entry_of_[slot] = entry;
   entries_.insert(entry);
   jobs_before_.clear();
   if (!keys_depend_on_time_) return;
@@ -31,7 +38,7 @@ void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now,
   view_of_[slot] = view;
 }
 
-void OrderedQueue::erase(JobSlot slot) {
+[[gnu::flatten]] void OrderedQueue::erase(JobSlot slot) {
   jobs_before_.clear();
   const std::uint32_t kind = entry_of_[slot].kind;
   if (--kind_counts_[kind] == 0) kinds_ &= ~(std::uint64_t{1} << kind);

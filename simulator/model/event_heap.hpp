@@ -23,9 +23,9 @@ class EventHeap {
     return *std::min_element(heap_.data() + 1, heap_.data() + std::min(arity + 1, heap_.size()));
   }
 
-  void push(const Event& event) {
+  void push(Event event) {
     std::size_t hole = heap_.size();
-    heap_.push_back(event);
+    heap_.emplace_back();
     while (hole > 0 && event < heap_[(hole - 1) / arity]) {
       heap_[hole] = heap_[(hole - 1) / arity];
       hole = (hole - 1) / arity;

@@ -90,8 +90,7 @@ core::Time Simulation::next_instant() const {
     if (may_help || next != core::never || !overlong_.empty())
       next = std::min(next, outages_->next_time());
   }
-  const std::optional<core::Time> wakeup = engine_.next_wakeup();
-  return wakeup && *wakeup < next ? *wakeup : next;
+  return std::min(next, engine_.wakeup_or_never());
 }
 
 template <class AnyFact>
