@@ -40,8 +40,9 @@ struct Place {
   bool came_to_nothing = false;  ///< it left no result there
   // Only where speeds are measured:
   bool timed_out = false;
-  std::optional<core::Time> started{};  ///< of a replica on one node, while it runs
+  std::optional<core::Time> started{};  ///< while it runs
   core::Duration took{};
+  std::uint32_t slots = 0;  ///< on each of these nodes; zero if the replica has only one node
 };
 
 /// A job that the validator may still ask a replica of.

@@ -18,6 +18,41 @@ bool may_wait_for_cores(const Contract& contract, core::Duration longest_wait, c
   return now - since < std::min(contract.run_limit, longest_wait);
 }
 
+/// Whether its time says something about the speed of its nodes.
+bool is_timed(const Place& place, const validator::Verdict& verdict) {
+  const bool is_valid = std::ranges::any_of(verdict.replicas, [&](const auto& one) {
+    return one.replica == place.replica && one.state == validator::ReplicaState::valid &&
+           one.ground != validator::Ground::host_class;
+  });
+  return place.took != core::Duration{} && (is_valid || place.timed_out);
+}
+
+/// A replica of several cores. It runs at the pace of its slowest node.
+struct WideRun {
+  const Place* first = nullptr;
+  std::vector<SlowNodeFinder::Share> shares{};
+  std::uint32_t declared = UINT32_MAX;
+  std::uint32_t measured = UINT32_MAX;
+};
+
+std::vector<WideRun> wide_runs_of(const Contract& contract, const validator::Verdict& verdict,
+                                  const SpeedMeter& speeds) {
+  const core::Request& request = contract.job.request;
+  std::vector<WideRun> runs;
+  for (const Place& place : contract.placed) {
+    if (!is_timed(place, verdict)) continue;
+    if (runs.empty() || runs.back().first->replica != place.replica) runs.push_back({&place});
+    WideRun& run = runs.back();
+    const std::uint32_t slots = place.slots == 0 ? request.slots : place.slots;
+    for (core::NodeId node{place.nodes.first}; node.value <= place.nodes.last; ++node.value) {
+      run.shares.push_back({node, slots * request.per_slot.cores});
+      run.declared = std::min(run.declared, speeds.declared(node));
+      run.measured = std::min(run.measured, speeds.measured(node));
+    }
+  }
+  return runs;
+}
+
 }  // namespace
 
 void Coordinator::State::declare_speeds() {
@@ -41,17 +76,23 @@ const WidthLimit* Coordinator::width_limit(core::NodeId node) const {
   return state_->measures_speeds ? state_->widths.limit_of(node) : nullptr;
 }
 
-void Coordinator::State::measure_width(const Contract& contract,
-                                       std::span<const SpeedMeter::Run> runs, core::Time now) {
-  // Only replicas on one node are timed.
-  const auto cores = static_cast<std::uint32_t>(contract.job.request.cores());
-  if (cores == 1 || runs.size() < 2 || runs.back().timed_out) return;
-  const SpeedMeter::Run& fastest = runs.back();
-  for (const SpeedMeter::Run& run : runs) {
-    if (run.is_reference) continue;
-    const core::Duration due{
-        scaled(fastest.took.count(), speeds.measured(fastest.node), speeds.declared(run.node))};
-    widths.add({contract.job.id, run.node, cores, run.took, due}, now);
+void Coordinator::State::measure_widths(const Contract& contract, const validator::Verdict& verdict,
+                                        core::Time now) {
+  if (contract.job.request.cores() == 1 || verdict.replicas.size() < 2) return;
+  const std::vector<WideRun> runs = wide_runs_of(contract, verdict, speeds);
+  const auto fastest =
+      std::ranges::min_element(runs, {}, [](const WideRun& run) { return run.first->took; });
+  if (runs.size() < 2 || fastest->first->timed_out) return;
+  for (const WideRun& run : runs) {
+    if (is_trusted(nodes_[run.first->nodes.first].spec)) continue;
+    const core::Duration took = run.first->took;
+    const core::Duration due{scaled(fastest->first->took.count(), fastest->measured, run.declared)};
+    const auto share = run.shares.size() == 1
+                           ? run.shares.front()
+                           : slow_nodes.add(run.shares, WidthMeter::is_slow(took, due));
+    if (!share) continue;
+    widths.add({contract.job.id, share->node, share->cores, took, due}, now);
+    follow_speed(share->node, now);
   }
 }
 
@@ -64,17 +105,13 @@ void Coordinator::State::on(const validator::Verdict& verdict, core::Time now) {
   std::vector<SpeedMeter::Run>& runs = scratch_runs_;
   runs.clear();
   for (const Place& place : contract->placed) {
-    const bool is_valid = std::ranges::any_of(verdict.replicas, [&](const auto& one) {
-      return one.replica == place.replica && one.state == validator::ReplicaState::valid &&
-             one.ground != validator::Ground::host_class;
-    });
-    if (place.took == core::Duration{} || !(is_valid || place.timed_out)) continue;
+    if (place.slots != 0 || !is_timed(place, verdict)) continue;
     const auto later =
         std::ranges::upper_bound(runs, place.took, std::greater(), &SpeedMeter::Run::took);
     runs.insert(later, {core::NodeId{place.nodes.first}, place.took, place.timed_out,
                         is_trusted(nodes_[place.nodes.first].spec)});
   }
-  measure_width(*contract, runs, now);
+  measure_widths(*contract, verdict, now);
   speeds.compare(runs, now);
   std::int64_t need = INT64_MAX;
   for (const SpeedMeter::Run& run : runs) {

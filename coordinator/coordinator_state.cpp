@@ -405,8 +405,7 @@ void Coordinator::State::on(const validator::TrustChanged& changed, core::Time n
 // --- what the engine decides
 
 bool Coordinator::State::place(core::Time now) {
-  const auto wakeup = engine.next_wakeup();
-  if (!engine_was_told_ && !(wakeup && *wakeup <= now)) return false;
+  if (!engine_was_told_ && now < engine.wakeup_or_never()) return false;
   engine_was_told_ = false;
   ++steps;
   const auto may_wait = [this, now](core::JobId task) {
@@ -445,15 +444,17 @@ void Coordinator::State::on(const scheduler::StartReplica& start, core::Time now
   if (draws_nodes)
     note_start(contract, replica, core::NodeId{start.nodes.front().nodes.first}, now);
   scratch_nodes_.clear();
+  const bool has_one_node = start.nodes.size() == 1 && start.nodes.front().nodes.size() == 1;
   for (const scheduler::NodeShare& share : start.nodes) {
-    if (!delegated) contract.placed.push_back({replica, share.nodes});
+    const std::uint32_t slots = has_one_node ? 0 : share.slots_per_node;
+    if (!delegated)
+      contract.placed.push_back({.replica = replica, .nodes = share.nodes, .slots = slots});
     for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
       scratch_nodes_.emplace_back(node);
     }
   }
   for (Place& place : contract.placed) {
-    if (measures_speeds && place.replica == replica && scratch_nodes_.size() == 1)
-      place.started = now;
+    if (measures_speeds && place.replica == replica) place.started = now;
   }
   validator.apply(validator::ReplicaPlaced{job, replica, scratch_nodes_}, now);
   scheduler::StartReplica named = start;

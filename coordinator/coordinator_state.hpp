@@ -15,6 +15,7 @@
 #include "coordinator/expected_nodes.hpp"
 #include "coordinator/meetings.hpp"
 #include "coordinator/restrictions.hpp"
+#include "coordinator/slow_node_finder.hpp"
 #include "coordinator/speed_meter.hpp"
 #include "coordinator/width_meter.hpp"
 #include "core/bytes/digest.hpp"
@@ -141,6 +142,7 @@ struct Coordinator::State {
   ExpectedNodes expected;
   SpeedMeter speeds;
   WidthMeter widths;
+  SlowNodeFinder slow_nodes;
   core::Time next_review = core::never;
   CoordinatorCommands commands;
   scheduler::Recorder* recorder = nullptr;
@@ -210,8 +212,7 @@ struct Coordinator::State {
   std::uint32_t min_speed_for(const Contract& contract, const WantedReplica& wanted,
                               core::Time now);
   bool has_node_for(const core::Request& request, std::span<const core::FaultDomain> avoid);
-  void measure_width(const Contract& contract, std::span<const SpeedMeter::Run> runs,
-                     core::Time now);
+  void measure_widths(const Contract& contract, const validator::Verdict& verdict, core::Time now);
   void follow_speed(core::NodeId node, core::Time now);
   void plan_review(core::Time now);
   void on(const validator::Verdict& verdict, core::Time now);

@@ -52,6 +52,7 @@ void Meetings::halve() {
 void Meetings::list_paired(core::OwnerId owner, std::vector<core::FaultDomain>& domains) const {
   if (owner.value >= owners_.size()) return;
   const std::uint64_t own = owners_[owner.value].meetings;
+  if (own < least_paired_meetings) return;
   for (const Partner& partner : owners_[owner.value].partners) {
     if (partner.meetings < least_paired_meetings) continue;
     const std::uint64_t theirs = owners_[partner.owner.value].meetings;

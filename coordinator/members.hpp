@@ -10,7 +10,7 @@ namespace nexa::core {
 NEXA_MEMBERS(scheduler::NodeShare, nodes, slots_per_node);
 NEXA_MEMBERS(coordinator::WantedReplica, replica, request, avoid, purpose);
 NEXA_MEMBERS(coordinator::Task, id, replica, running, purpose);
-NEXA_MEMBERS(coordinator::Place, replica, nodes, came_to_nothing, timed_out, started, took);
+NEXA_MEMBERS(coordinator::Place, replica, nodes, came_to_nothing, timed_out, started, took, slots);
 NEXA_MEMBERS(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed, started, family,
              run_limit, min_speed);
 NEXA_MEMBERS(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, speed_permille,

@@ -145,8 +145,7 @@ bool Paymaster::replica_ended(core::JobId job, core::ReplicaId replica, const Re
   copy->was_alone = pay->copies.size() == 1;
   if (config_.streams && copy->is_paid_by_job()) end_stream(job, replica, use.usage.elapsed, now);
   if (pay->decision) ended_.emplace_back(job, replica);
-  copy->was_unusual = is_unusual(*pay, *copy);
-  return copy->was_unusual;
+  return requests_check(*pay, *copy);
 }
 
 void Paymaster::end_stream(core::JobId job, core::ReplicaId replica, core::Duration elapsed,

@@ -92,7 +92,8 @@ class Paymaster {
   void tick(core::JobId job, core::ReplicaId replica, std::uint64_t seconds, core::Time now);
 
   /// A replica has left its nodes; to be told before the step that follows. True if it claims
-  /// unusually much work: the host then reports `validator::AuditRequested`.
+  /// unusually much work, or work at an unknown speed: the host then reports
+  /// `validator::AuditRequested`.
   bool replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                      core::Time now);
 
@@ -181,7 +182,7 @@ class Paymaster {
   // paymaster_work.cpp
   [[nodiscard]] const WorkModel& model_for(const Pay& pay) const;
   WorkModel& model_for(const Pay& pay);
-  [[nodiscard]] bool is_unusual(const Pay& pay, const Copy& copy) const;
+  bool requests_check(const Pay& pay, Copy& copy);
   /// Compares the run times of a job that has just been decided.
   void measure(Pay& pay, const validator::Verdict& verdict);
   /// After a revision, so that the time of a wrong result limits nobody's pay.

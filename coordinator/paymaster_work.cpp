@@ -70,9 +70,18 @@ std::optional<std::int64_t> Paymaster::speed_ppm(core::NodeId node) const {
   return speed ? speed : meter_.speed_ppm(node);
 }
 
-bool Paymaster::is_unusual(const Pay& pay, const Copy& copy) const {
-  return pay.is_for_work() && !pay.decision && copy.use->ending == ReplicaEnding::result &&
-         model_for(pay).is_unusual(pay.family, timing_of(copy));
+bool Paymaster::requests_check(const Pay& pay, Copy& copy) {
+  if (!pay.is_for_work() || pay.decision || copy.use->ending != ReplicaEnding::result) return false;
+  const auto has_ended = [](const Copy& one) { return one.use.has_value(); };
+  if (pay.basis == PayBasis::estimated_work && std::ranges::all_of(pay.copies, has_ended)) {
+    timings_.clear();
+    for (const Copy& one : pay.copies) {
+      if (one.use->ending == ReplicaEnding::result) timings_.push_back(timing_of(one));
+    }
+    if (estimator_.requests_measurement(timings_)) return true;
+  }
+  copy.was_unusual = model_for(pay).is_unusual(pay.family, timing_of(copy));
+  return copy.was_unusual;
 }
 
 void Paymaster::measure(Pay& pay, const validator::Verdict& verdict) {

@@ -21,6 +21,7 @@ void Coordinator::prefetch(core::NodeId node, core::Prefetch what) const {
 
 void Coordinator::State::prefetch(core::NodeId node, core::Prefetch what) const {
   validator.prefetch(node, what);
+  speeds.prefetch(node, what);
   if (what == core::Prefetch::record) return core::prefetch_element(nodes_, node.value);
   if (node.value < nodes_.size()) meetings_.prefetch(nodes_[node.value].spec.owner);
 }
@@ -40,6 +41,11 @@ void Paymaster::prefetch(core::NodeId node, core::Prefetch what) const {
 void WorkEstimator::prefetch(core::NodeId node, core::Prefetch what) const {
   if (what == core::Prefetch::record) return core::prefetch_element(nodes_, node.value);
   if (node.value < nodes_.size()) core::prefetch_elements(nodes_[node.value]);
+}
+
+void SpeedMeter::prefetch(core::NodeId node, core::Prefetch what) const {
+  if (what == core::Prefetch::record) return core::prefetch_element(nodes_, node.value);
+  if (node.value < nodes_.size()) core::prefetch_elements(nodes_[node.value].samples);
 }
 
 void WorkMeter::prefetch(core::NodeId node, core::Prefetch what) const {

@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/ids.hpp"
 #include "core/storage/stored.hpp"
 #include "core/time.hpp"
@@ -46,6 +47,7 @@ class SpeedMeter {
   [[nodiscard]] std::uint32_t level_for(std::uint32_t need) const;
   /// The highest speed that a quarter of the nodes reach.
   [[nodiscard]] std::uint32_t upper_quartile() const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

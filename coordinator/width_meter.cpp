@@ -6,14 +6,18 @@
 
 namespace nexa::coordinator {
 
+bool WidthMeter::is_slow(core::Duration took, core::Duration expected) {
+  return took - timing_noise > expected / 2 * 3;
+}
+
 void WidthMeter::add(const Run& run, core::Time now) {
   constexpr std::size_t most_samples = 8;
   constexpr core::Duration day = core::seconds(86'400);
   if (run.cores == 1) return;
-  const bool is_slow = run.took - timing_noise > run.expected / 2 * 3;
+  const bool was_slow = is_slow(run.took, run.expected);
   std::vector<Sample>& samples = samples_[run.node];
   if (samples.size() == most_samples) samples.erase(samples.begin());
-  samples.push_back({run.cores, is_slow});
+  samples.push_back({run.cores, was_slow});
   // Too few cores would slow down all wider jobs as well.
   std::int64_t slow = 0;
   std::int64_t fast = 0;
@@ -22,7 +26,7 @@ void WidthMeter::add(const Run& run, core::Time now) {
   }
   const WidthLimit* const limit = limit_of(run.node);
   if (slow < fast && limit != nullptr && limit->cores < run.cores) limits_.erase(run.node);
-  if (slow < fast || !is_slow) return;
+  if (slow < fast || !was_slow) return;
   const core::Duration first = std::max(day, 100 * std::min(run.took, day));
   const core::Time until = now + std::min(first * slow * slow, 30 * day);
   limits_[run.node] = {std::min(run.cores - 1, limit == nullptr ? UINT32_MAX : limit->cores), until,

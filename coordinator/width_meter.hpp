@@ -21,7 +21,7 @@ struct WidthLimit {
 /// than it has.
 class WidthMeter {
  public:
-  /// A replica on one node, which was compared with another.
+  /// A node's part of a replica that was compared with another.
   struct Run {
     core::JobId job;
     core::NodeId node;
@@ -29,6 +29,8 @@ class WidthMeter {
     core::Duration took{};
     core::Duration expected{};  ///< by the other replica, at the node's declared speed
   };
+
+  static bool is_slow(core::Duration took, core::Duration expected);
 
   void add(const Run& run, core::Time now);
   /// Ends the limits that are due, so that their nodes are measured again, and returns those.

@@ -160,6 +160,18 @@ bool WorkEstimator::is_unusual(std::uint64_t family, const Timing& replica) cons
   return !replica.is_reference && exceeds_family(families_, family, unchecked_work_of(replica));
 }
 
+bool WorkEstimator::requests_measurement(std::span<const Timing> replicas) {
+  for (const Timing& replica : replicas) {
+    if (replica.cores == 1 || replica.is_reference || replica.is_on_several_nodes()) return false;
+    const Record& record = record_of(replica);
+    const bool has_shown_its_cores =
+        3 * std::int64_t{record.median_speed} > 2 * speed_ppm(replica.node).value_or(0);
+    if (has_shown_its_cores || record.checks_requested >= speed_quorum) return false;
+  }
+  for (const Timing& replica : replicas) ++record_of(replica).checks_requested;
+  return true;
+}
+
 WorkEstimator::Witness WorkEstimator::witness_for(const Timing& own,
                                                   std::span<const Timing> replicas) const {
   Witness best;

@@ -48,6 +48,9 @@ class WorkEstimator final : public WorkModel {
   /// On its narrowest jobs.
   [[nodiscard]] std::optional<std::int64_t> speed_ppm(core::NodeId node) const override;
 
+  /// Whether a job needs a check, because none of its nodes has been seen to run so many cores at
+  /// about its usual speed. They may have fewer than they declare. True only a few times per node.
+  bool requests_measurement(std::span<const Timing> replicas);
   /// Null if no result of the owner went unchecked.
   [[nodiscard]] const PayAccount* account_of(core::OwnerId owner) const;
   void prefetch(core::NodeId node, core::Prefetch what) const;
@@ -68,6 +71,7 @@ class WorkEstimator final : public WorkModel {
     std::uint32_t top_speed = 0;
     std::uint32_t spread_ppm = 0;  ///< the mean distance of its claims from those of steady nodes
     std::uint32_t evidence = 0;    ///< the weight of the comparisons behind that
+    std::uint32_t checks_requested = 0;
     // Fading, weighted sums over the results that were drawn for a check.
     core::Duration shown{};
     core::Duration elapsed{};

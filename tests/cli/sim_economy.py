@@ -87,6 +87,33 @@ class Economy(common.CommandTest):
                                 economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
             self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, cores)
 
+    def test_false_cores_are_found_in_replicas_on_unlike_nodes(self):
+        run = self.simulate([volunteers(f"home{cores}", 50, cores) for cores in (1, 2, 8)],
+                            {"jobs": 20000, "load": 0.15,
+                             "mix": [{"share": 4}, {"share": 1, "slots": 8}]},
+                            credits={}, attacker={"cores": 2},
+                            economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
+        self.assertLess(run["attack"]["profit_ratio"], 1)
+
+    def test_the_first_wide_jobs_on_false_cores_earn_only_their_work(self):
+        self.simulate([volunteers("home", 80, 2), volunteers("lab", 10, 8)],
+                      {"jobs": 5000, "load": 0.15, "mix": [{"share": 4}, {"share": 1, "cores": 4}]},
+                      credits={"fee": 0}, attacker={"cores": 2}, outputs={"hdf5": "run.h5"})
+        for pay in self.pay_per_work():
+            self.assertAlmostEqual(pay, 1, delta=0.003)
+
+    def test_rewards_that_differ_from_their_formula_are_reported(self):
+        for formula, fault, says in (("0 / 0", "undefined", "undefined"),
+                                     ("-price", "negative", "negative"),
+                                     ("3 * price", "capped", "above its 'cap'")):
+            run = self.simulate([volunteers("home", 20, 1)], {"jobs": 50, "load": 0.1},
+                                credits={"reward": {"name": "formula", "value": f"({formula})"}})
+            paid = run["replicas"] - run["validation"]["trusted_replicas"]
+            for kind in ("undefined", "negative", "capped"):
+                self.assertEqual(run["credits"][f"rewards_{kind}"], paid if kind == fault else 0)
+            self.assertIn(f"the reward formula was {says} for {paid} replicas",
+                          self.succeeds("sim", "run", "s.yaml"))
+
     def test_a_slow_node_does_not_raise_the_pay_of_a_replica_on_many_nodes(self):
         self.simulate([volunteers(name, 40, 4) for name in ("lab", "home")]
                       + [volunteers("old", 10, 4, speed=0.4)],

@@ -5,7 +5,9 @@
 #include <array>
 #include <functional>
 #include <random>
+#include <set>
 
+#include "coordinator/slow_node_finder.hpp"
 #include "coordinator/width_meter.hpp"
 
 namespace nexa::coordinator::work_estimator_test {
@@ -87,6 +89,53 @@ TEST(WorkEstimator, OnePartnerThatDelaysRaisesNoPay) {
     estimator.compare(1, both);
     EXPECT_EQ(estimator.agreed_work_of(both), seconds(100)) << job;
   }
+}
+
+TEST(WorkEstimator, AWideJobIsCheckedUntilOneOfItsNodesHasShownItsCores) {
+  WorkEstimator estimator;
+  const auto requests = [&](auto... replicas) {
+    return estimator.requests_measurement(std::array{replicas...});
+  };
+  EXPECT_FALSE(requests(on(1, 100)));
+  EXPECT_FALSE(requests(on(0, 100, 4)));
+  EXPECT_TRUE(requests(on(1, 100, 4), on(2, 100, 4)));
+  estimator.compare(1, std::array{on(1, 100, 4), on(0, 100, 4)});
+  EXPECT_FALSE(requests(on(1, 100, 4), on(2, 100, 4)));
+  EXPECT_TRUE(requests(on(1, 100, 8)));
+
+  estimator.compare(1, std::array{on(3, 100), on(0, 100)});
+  estimator.compare(1, std::array{on(3, 200, 4), on(0, 100, 4)});
+  for (int job = 0; job < 5; ++job) EXPECT_EQ(requests(on(3, 200, 4)), job < 3) << job;
+}
+
+/// The nodes that are named after 2,000 replicas, each on four of 100 nodes.
+std::set<std::uint32_t> named_as_slow(const std::set<std::uint32_t>& slow, unsigned noise_percent) {
+  SlowNodeFinder finder;
+  std::mt19937 draw{1};
+  std::set<std::uint32_t> named;
+  for (int job = 0; job < 2000; ++job) {
+    std::vector<SlowNodeFinder::Share> replica;
+    bool is_slow = draw() % 100 < noise_percent;
+    for (std::uint32_t first = 0; first < 100; first += 25) {
+      const std::uint32_t node = first + static_cast<std::uint32_t>(draw() % 25);
+      replica.push_back({core::NodeId{node}, 4});
+      is_slow = is_slow || slow.contains(node);
+    }
+    if (const auto share = finder.add(replica, is_slow)) named.insert(share->node.value);
+  }
+  return named;
+}
+
+TEST(SlowNodeFinder, NamesTheSlowNodesAndNotTheirPartners) {
+  const std::set<std::uint32_t> slow{3, 7, 30, 31, 60, 99};
+  EXPECT_EQ(named_as_slow(slow, 0), slow);
+  EXPECT_EQ(named_as_slow({}, 5), std::set<std::uint32_t>{});
+}
+
+TEST(SlowNodeFinder, NamesNeitherOfTwoNodesThatAlwaysRunTogether) {
+  SlowNodeFinder finder;
+  const std::vector<SlowNodeFinder::Share> replica{{core::NodeId{1}, 4}, {core::NodeId{2}, 4}};
+  for (int job = 0; job < 1000; ++job) ASSERT_FALSE(finder.add(replica, true)) << job;
 }
 
 TEST(WidthMeter, LimitsANodeWhileHalfOfItsWideJobsAreSlow) {
