@@ -46,7 +46,13 @@ std::string holdout_text(const formats::Study& study, const experiment::StudyOut
     cells.push_back(is_plain ? "the default" : judgement(study, row));
     table.add(std::move(cells));
   }
-  return table.text({}, 0);
+  std::string text = table.text({}, 0);
+  for (const experiment::HoldoutRow& row : outcome.holdout) {
+    if (row.overrides.empty()) continue;
+    text += fmt::format("warning: the reward formula of {} gives {}\n", row.name,
+                        fmt::join(row.overrides, ", "));
+  }
+  return text;
 }
 
 std::string responses_text(const formats::Study& study, const experiment::StudyOutcome& outcome) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/text/words.hpp"
+#include "experiment/run/credit_summary.hpp"
 #include "formats/results/report_table.hpp"
 #include "tuner/comparison.hpp"
 
@@ -73,7 +74,13 @@ void SeedSummary::collect(const nlohmann::ordered_json& object, const std::strin
 
 std::string SeedSummary::to_text(const std::string& name) const {
   formats::ReportTable table{{}, {"", "mean", "95 % interval", "least", "most"}, {}};
-  for (const auto& [key, label] : main_metrics) {
+  std::vector shown(main_metrics.begin(), main_metrics.end());
+  for (const auto& [key, label] : reward_override_metrics) {
+    const auto found = samples_.find(key);
+    if (found != samples_.end() && std::ranges::max(found->second) > 0)
+      shown.emplace_back(key, label);
+  }
+  for (const auto& [key, label] : shown) {
     const auto found = samples_.find(std::string(key));
     if (found == samples_.end()) continue;
     const auto [mean, half] = estimate_mean(found->second);

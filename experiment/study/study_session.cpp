@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text/words.hpp"
+#include "experiment/run/credit_summary.hpp"
 #include "experiment/study/best_response.hpp"
 #include "experiment/study/study_sampler.hpp"
 
@@ -84,6 +85,11 @@ void assess(const formats::Study& study, std::span<const Attack> attacks,
   }
   row.violation = tuner::violation_of(compared);
   row.broken = broken_constraints(study, compared);
+  for (const std::optional<Figures>& run : own) {
+    for (const auto& [name, label] : reward_override_metrics) {
+      if (run && run->contains(name) && run->at(name) > 0) row.overrides.insert(label);
+    }
+  }
   for (std::size_t i = 0; i < own.size() && !study.tunes_attacker(); ++i) {
     const auto &here = own[i], &there = usual[i];
     row.strands_jobs = row.strands_jobs || (here && there && strands_jobs(*here, *there));

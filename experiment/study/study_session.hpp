@@ -32,6 +32,7 @@ struct HoldoutRow {
   double violation = 0;
   std::set<std::string> broken;         ///< the figures of those constraints
   bool strands_jobs = false;            ///< in some block, see `strands_jobs`
+  std::set<std::string> overrides;      ///< the labels of its `reward_override_metrics` above zero
   std::vector<BestResponse> responses;  ///< by objective of the adversary
 };
 

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "core/suggest.hpp"
+#include "experiment/run/credit_summary.hpp"
 #include "experiment/run/sim_summary.hpp"
 #include "experiment/run/simulate.hpp"
 #include "formats/config/unused_settings.hpp"
@@ -124,6 +125,10 @@ Result<Figures> StudySimulator::run(const StudyRun& run) {
   for (const std::string_view name : always_kept) {
     const Json* const value = find_figure(document, name);
     if (value != nullptr && value->is_number()) figures[std::string(name)] = value->get<double>();
+  }
+  for (const auto& [name, label] : reward_override_metrics) {
+    const Json* const value = find_figure(document, name);
+    if (value != nullptr) figures[name] = value->get<double>();
   }
   const auto keep = [&](const base::Located<std::string>& figure) {
     const Json* const value = find_figure(document, figure.value);

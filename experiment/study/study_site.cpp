@@ -1,6 +1,7 @@
 #include "experiment/study/study_site.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -22,6 +23,9 @@ std::string holdout_warning(const formats::Study& study, const StudyOutcome& out
     return "this point was not tested on a hold-out, so its gain may be noise";
   if (row->violation > 0 || row->strands_jobs)
     return "this point violates the study's constraints on the hold-out";
+  if (!row->overrides.empty())
+    return fmt::format("the reward formula of this point gives {}",
+                       fmt::join(row->overrides, ", "));
   const formats::StudyObjective& objective = study.options().objectives.front();
   const tuner::Comparison& change = row->to_default;
   const std::string figures =

@@ -57,6 +57,12 @@ class Rules(daemon_lab.DaemonTest):
         found = self.document("tune", self.reward_study(name="other", requires_profit=False))
         self.assertEqual(found["best"][0]["values"], {"credits.reward.a": "0.1"})
 
+    def test_a_winner_whose_reward_is_undefined_gets_a_warning(self):
+        reward = {"name": "formula", "value": "(a * sqrt(-price))", "a": span(1, 2, 1)}
+        study = self.study({"credits": {"reward": reward}}, holdout=[{"name": "h", "seeds": 3}])
+        self.assertRegex(self.succeeds("tune", study), r"formula of #\d gives undefined rewards")
+        self.assertIn("gives undefined rewards", self.nexa("tune", "apply", study).stderr)
+
     def test_the_slowest_group_of_providers_keeps_a_profit_too(self):
         study = self.reward_study()
         self.write("platform.yaml", PLATFORM + "  - {name: old, count: 2, owners: 2, owner: old, "
