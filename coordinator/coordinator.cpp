@@ -204,9 +204,14 @@ std::span<const CoordinatorCommand> Coordinator::step(core::Time now) {
 }
 
 std::optional<core::Time> Coordinator::next_wakeup() const {
-  const core::Time next = std::min({state_->engine.next_wakeup().value_or(core::never),
+  const auto retry = state_->restrictions.next_end();
+  const auto other = next_wakeup_without_retries();
+  return retry && *retry < other.value_or(core::never) ? retry : other;
+}
+
+std::optional<core::Time> Coordinator::next_wakeup_without_retries() const {
+  const core::Time next = std::min({state_->engine.wakeup_or_never(),
                                     state_->validator.next_wakeup().value_or(core::never),
-                                    state_->restrictions.next_end().value_or(core::never),
                                     state_->next_review, state_->expected.next_release()});
   return next == core::never ? std::nullopt : std::optional(next);
 }

@@ -184,6 +184,8 @@ class Coordinator {
   /// Decides. The span is valid until the next call of a member that is not const.
   std::span<const CoordinatorCommand> step(core::Time now);
   [[nodiscard]] std::optional<core::Time> next_wakeup() const;
+  /// The same, without the attempts to find waiting replicas another partner, which never end.
+  [[nodiscard]] std::optional<core::Time> next_wakeup_without_retries() const;
 
   [[nodiscard]] const validator::Validator& validator() const;
   /// Why a replica was asked for. It must have been started, and not have left its nodes.

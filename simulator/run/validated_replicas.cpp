@@ -154,7 +154,7 @@ void ValidatedSimulation::leave(std::uint32_t number, core::Time now) {
   if (books_ && !is_control(run.job)) tell_books(run, now);
   const double held_s = core::to_seconds(now - run.start) * static_cast<double>(run.cores_held);
   Given& given = given_of(run.job, run.replica);
-  given.end = now;
+  given.end = last_activity_ = now;
   collector_.computed(given.node, held_s, is_trusted(run.nodes.front()));
   const core::Duration in_period = workload_.period.overlap(run.start, now);
   statistics_.add_core_time(run.cores_held, in_period);

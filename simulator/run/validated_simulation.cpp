@@ -173,9 +173,14 @@ core::Time ValidatedSimulation::next_instant() const {
   if (is_over()) return core::never;
   core::Time next = core::never;
   if (next_job_ < workload_.jobs.size()) next = workload_.jobs[next_job_].submit;
-  if (const auto wakeup = coordinator_.next_wakeup()) next = std::min(next, *wakeup);
   next = std::min(next, gates_.next_time());
   const bool nothing_runs = spare_runs_.size() == runs_.size();
+  // Too few nodes are left for the jobs that wait, and every attempt has been made.
+  const bool is_stuck = nothing_runs && next == core::never &&
+                        now_ - last_activity_ - core::seconds(86'400) > setup_.config.partner_wait;
+  const auto wakeup =
+      is_stuck ? coordinator_.next_wakeup_without_retries() : coordinator_.next_wakeup();
+  if (wakeup) next = std::min(next, *wakeup);
   // A node that comes back may take what waits, but not if all of them came back in vain.
   if (!nothing_runs || idle_changes_ < 4 * identities_.size()) {
     next = std::min(next, availability_.next_time());
@@ -286,6 +291,7 @@ void ValidatedSimulation::submit(core::JobId id, core::Time now) {
   }
   jobs_.add(id.value);
   ++undecided_;
+  last_activity_ = now;
   if (!requesters_.is_reproducible(job.user)) collector_.is_irreproducible(id.value);
   coordinator_.submit({.job = {.id = id,
                                .user = core::UserId{job.user},

@@ -285,6 +285,7 @@ class ValidatedSimulation {
   std::uint64_t undecided_ = 0;      ///< jobs that were submitted and have no verdict
   std::uint64_t open_disputes_ = 0;  ///< that users have in mind, or that nobody has decided yet
   std::uint64_t foreseen_ = 0;
+  core::Time last_activity_{};               ///< the latest submission or end of a replica
   std::uint64_t idle_changes_ = 0;           ///< of nodes, since a replica was last started
   std::uint64_t periodic_ = 0;               ///< pending events that come again and again
   std::vector<core::JobId> without_bank_;    ///< jobs that wait for the bank, to be submitted
