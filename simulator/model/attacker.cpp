@@ -82,7 +82,10 @@ Attacker::Plan Attacker::begin(const Assignment& assignment, std::uint32_t cores
     lies_.try_emplace(assignment.job, Lie{.gang = member.gang});
     plan.lies_with = member.gang + 1;
   }
-  if (plan.lies_with == 0 && strategy_.cores_permille > 1000) {
+  // The replicas of an identity that has left still hold their cores.
+  const bool may_lack_cores = strategy_.cores_permille > 1000 || strategy_.rejoin_after != 0 ||
+                              strategy_.when_outvoted == core::WhenOutvoted::rejoins;
+  if (plan.lies_with == 0 && may_lack_cores) {
     plan.duration += wait_for_cores(member, assignment, cores);
   }
   if (strategy_.delay_permille == 1000 || !is_active || (is_check && !strategy_.delays_checks) ||
