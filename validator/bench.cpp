@@ -66,7 +66,9 @@ void ValidatorState::fail_or_arbitrate(JobSlot slot, FailedBecause why) {
   });
   const bool may_try = config.features().arbitrates_failures() && attributes(job) &&
                        has_arbiter(job) && !job.reopened;
-  if (blames_job && may_try && !was_tried) return arbitrate(slot);
+  const bool has_used_up_nodes = why == FailedBecause::unplaceable && job.errors > 0 &&
+                                 config.features().arbitrates_without_nodes();
+  if ((blames_job || has_used_up_nodes) && may_try && !was_tried) return arbitrate(slot);
   fail(slot, Outcome::failed, why);
 }
 

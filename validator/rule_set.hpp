@@ -76,6 +76,10 @@ class RuleFeatures {
   [[nodiscard]] constexpr bool pays_unbiased_work() const { return set_ >= RuleSet::measured; }
   /// The nodes with the fewest busy cores are drawn first, and not only idle ones.
   [[nodiscard]] constexpr bool draws_least_busy() const { return set_ >= RuleSet::measured; }
+  /// The trusted tier gets a job whose failed replicas have used up all other nodes.
+  [[nodiscard]] constexpr bool arbitrates_without_nodes() const {
+    return set_ >= RuleSet::measured;
+  }
   /// A difference of any size between two host classes blames nobody, if each class repeats it.
   [[nodiscard]] constexpr bool repeats_class_differences() const {
     return set_ >= RuleSet::measured;
