@@ -63,7 +63,7 @@ UNEVEN: list[Settings] = [
     *({"cores": 4, "behaviours": [{"kind": "straggler", "rate": rate, "slowdown": slowdown}]}
       for rate, slowdown in ((0.1, 3.5), (0.6, 2)))]
 GREEDY: list[Settings] = [
-    {"cores": 0.5}, {"cores": 1.5}, {"cores": 4},
+    {"cores": 0.5}, {"cores": 1.5}, {"cores": 4}, {"cores": 2, "speed": 0.3}, {"rejoin_after": 10},
     {"cores": 2}, {"cores": 2, "delay": 2, "delays_checks": True}, {"lie_rate": 0.02},
     *({"delay": delay, "delayed": share, "delays_checks": checks}
       for delay, share in ((1.3, 1), (4, 1), (1.3, 0.3), (4, 0.3), (4, 0.03))

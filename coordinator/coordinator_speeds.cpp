@@ -33,8 +33,10 @@ struct WideRun {
   std::vector<SlowNodeFinder::Share> shares{};
   std::uint32_t declared = UINT32_MAX;
   std::uint32_t measured = UINT32_MAX;
+  std::uint32_t narrower = UINT32_MAX;  ///< its nodes' speed on narrower jobs; zero: unknown
 };
 
+/// Fastest first.
 std::vector<WideRun> wide_runs_of(const Contract& contract, const validator::Verdict& verdict,
                                   const SpeedMeter& speeds) {
   const core::Request& request = contract.job.request;
@@ -48,8 +50,11 @@ std::vector<WideRun> wide_runs_of(const Contract& contract, const validator::Ver
       run.shares.push_back({node, slots * request.per_slot.cores});
       run.declared = std::min(run.declared, speeds.declared(node));
       run.measured = std::min(run.measured, speeds.measured(node));
+      run.narrower = std::min(run.narrower,
+                              speeds.measured_below(node, std::max(run.shares.back().cores, 2U)));
     }
   }
+  std::ranges::stable_sort(runs, {}, [](const WideRun& run) { return run.first->took; });
   return runs;
 }
 
@@ -80,18 +85,25 @@ void Coordinator::State::measure_widths(const Contract& contract, const validato
                                         core::Time now) {
   if (contract.job.request.cores() == 1 || verdict.replicas.size() < 2) return;
   const std::vector<WideRun> runs = wide_runs_of(contract, verdict, speeds);
-  const auto fastest =
-      std::ranges::min_element(runs, {}, [](const WideRun& run) { return run.first->took; });
-  if (runs.size() < 2 || fastest->first->timed_out) return;
+  if (runs.size() < 2 || runs.front().first->timed_out) return;
   for (const WideRun& run : runs) {
     if (is_trusted(nodes_[run.first->nodes.first].spec)) continue;
-    const core::Duration took = run.first->took;
-    const core::Duration due{scaled(fastest->first->took.count(), fastest->measured, run.declared)};
-    const auto share = run.shares.size() == 1
-                           ? run.shares.front()
-                           : slow_nodes.add(run.shares, WidthMeter::is_slow(took, due));
+    const WideRun& partner = runs[&run == runs.data() ? 1 : 0];
+    const auto time_at = [&](std::uint32_t speed) {
+      return core::Duration{
+          speed == 0 ? INT64_MAX : scaled(partner.first->took.count(), partner.measured, speed)};
+    };
+    WidthMeter::Run timed{.job = contract.job.id,
+                          .node = {},
+                          .took = run.first->took,
+                          .expected = time_at(run.declared),
+                          .usual = time_at(run.narrower)};
+    const auto share =
+        run.shares.size() == 1 ? run.shares.front() : slow_nodes.add(run.shares, timed.is_slow());
     if (!share) continue;
-    widths.add({contract.job.id, share->node, share->cores, took, due}, now);
+    timed.node = share->node;
+    timed.cores = share->cores;
+    widths.add(timed, now);
     follow_speed(share->node, now);
   }
 }
@@ -109,7 +121,8 @@ void Coordinator::State::on(const validator::Verdict& verdict, core::Time now) {
     const auto later =
         std::ranges::upper_bound(runs, place.took, std::greater(), &SpeedMeter::Run::took);
     runs.insert(later, {core::NodeId{place.nodes.first}, place.took, place.timed_out,
-                        is_trusted(nodes_[place.nodes.first].spec)});
+                        is_trusted(nodes_[place.nodes.first].spec),
+                        static_cast<std::uint32_t>(contract->job.request.cores())});
   }
   measure_widths(*contract, verdict, now);
   speeds.compare(runs, now);

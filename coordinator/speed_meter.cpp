@@ -64,8 +64,11 @@ void SpeedMeter::compare(std::span<const Run> runs, core::Time now) {
         scaled(partner->took.count(), own.timed_out ? 900 : 1000, own.took.count());
     Node& node = nodes_[own.node.value];
     if (own.timed_out && ratio * measured(partner->node) / 1000 > node.declared) continue;
-    add_sample(node.samples, {partner->node, static_cast<std::uint32_t>(std::clamp<std::int64_t>(
-                                                 ratio, 1, 1000 * widest_factor))});
+    add_sample(
+        node.samples,
+        {partner->node,
+         static_cast<std::uint32_t>(std::clamp<std::int64_t>(ratio, 1, 1000 * widest_factor)),
+         own.cores});
     estimate(node);
     expiries_.erase(own.node);
     if (node.listed >= node.declared) continue;
@@ -95,6 +98,15 @@ void SpeedMeter::estimate(Node& node) {
                      : std::clamp(median, declared / widest_factor + 1, declared * widest_factor));
   if (is_as_declared) return list(node, node.declared);
   if (!is_near(node.measured, node.listed, 8)) list(node, rounded_speed(node.measured));
+}
+
+std::uint32_t SpeedMeter::measured_below(core::NodeId node, std::uint32_t cores) const {
+  std::int64_t lowest = UINT32_MAX;
+  for (const Sample& sample : nodes_[node.value].samples) {
+    if (sample.cores < cores)
+      lowest = std::min(lowest, scaled(sample.ratio_permille, measured(sample.partner), 1000));
+  }
+  return lowest == UINT32_MAX ? 0 : static_cast<std::uint32_t>(lowest);
 }
 
 std::vector<core::NodeId> SpeedMeter::expire(core::Time now) {

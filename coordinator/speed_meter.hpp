@@ -22,6 +22,7 @@ class SpeedMeter {
     core::Duration took{};
     bool timed_out = false;
     bool is_reference = false;  ///< a trusted node, whose declared speed is believed
+    std::uint32_t cores = 1;
   };
 
   /// A node that declares another speed starts again.
@@ -41,6 +42,8 @@ class SpeedMeter {
   [[nodiscard]] std::uint32_t declared(core::NodeId node) const {
     return nodes_[node.value].declared;
   }
+  /// The lowest of its latest speeds on jobs of fewer cores. Zero if there is none.
+  [[nodiscard]] std::uint32_t measured_below(core::NodeId node, std::uint32_t cores) const;
   [[nodiscard]] bool is_empty() const { return nodes_.empty(); }
   [[nodiscard]] bool is_uneven() const { return levels_.size() > 1 || !expiries_.empty(); }
   /// The lowest listed speed that is at least `need`. Zero if all nodes reach that, or none.
@@ -56,6 +59,7 @@ class SpeedMeter {
   struct Sample {
     core::NodeId partner;
     std::uint32_t ratio_permille = 1000;  ///< the node's speed to the partner's
+    std::uint32_t cores = 1;
   };
   struct Node {
     std::uint32_t declared = 0;

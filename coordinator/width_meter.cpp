@@ -6,18 +6,18 @@
 
 namespace nexa::coordinator {
 
-bool WidthMeter::is_slow(core::Duration took, core::Duration expected) {
-  return took - timing_noise > expected / 2 * 3;
+bool WidthMeter::Run::is_slow() const {
+  return took - timing_noise > expected / 2 * 3 || (took - timing_noise) / 5 * 4 > usual;
 }
 
 void WidthMeter::add(const Run& run, core::Time now) {
   constexpr std::size_t most_samples = 8;
   constexpr core::Duration day = core::seconds(86'400);
   if (run.cores == 1) return;
-  const bool was_slow = is_slow(run.took, run.expected);
+  const bool is_slow = run.is_slow();
   std::vector<Sample>& samples = samples_[run.node];
   if (samples.size() == most_samples) samples.erase(samples.begin());
-  samples.push_back({run.cores, was_slow});
+  samples.push_back({run.cores, is_slow});
   // Too few cores would slow down all wider jobs as well.
   std::int64_t slow = 0;
   std::int64_t fast = 0;
@@ -26,8 +26,10 @@ void WidthMeter::add(const Run& run, core::Time now) {
   }
   const WidthLimit* const limit = limit_of(run.node);
   if (slow < fast && limit != nullptr && limit->cores < run.cores) limits_.erase(run.node);
-  if (slow < fast || !was_slow) return;
-  const core::Duration first = std::max(day, 100 * std::min(run.took, day));
+  if (slow < fast || !is_slow) return;
+  // Each new try is work that false cores gain, so wider jobs are tried less often.
+  const core::Duration first =
+      std::max(day, 100 * std::min(run.took, day)) * std::min(run.cores / 2, 4U);
   const core::Time until = now + std::min(first * slow * slow, 30 * day);
   limits_[run.node] = {std::min(run.cores - 1, limit == nullptr ? UINT32_MAX : limit->cores), until,
                        run.job};

@@ -28,9 +28,10 @@ class WidthMeter {
     std::uint32_t cores = 1;
     core::Duration took{};
     core::Duration expected{};  ///< by the other replica, at the node's declared speed
-  };
+    core::Duration usual = core::Duration::max();  ///< likewise, at its speed on narrower jobs
 
-  static bool is_slow(core::Duration took, core::Duration expected);
+    [[nodiscard]] bool is_slow() const;
+  };
 
   void add(const Run& run, core::Time now);
   /// Ends the limits that are due, so that their nodes are measured again, and returns those.

@@ -15,7 +15,7 @@ void add_exclusions(const Cluster& cluster, const NodeRecord& node,
   if (const coordinator::WidthLimit* const limit = cluster.coordinator().width_limit(node.id)) {
     notices.push_back(fmt::format(
         "jobs of more than {} prefer other nodes until {}, because it ran job {} at under two "
-        "thirds of its declared speed",
+        "thirds of its declared speed, or four fifths of its speed on narrower jobs",
         base::counted(limit->cores, "core"), until_text(limit->until), limit->job.value));
   }
   for (const core::JobId job : cluster.coordinator().validator().families_closed_to(node.id)) {

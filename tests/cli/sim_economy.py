@@ -95,6 +95,30 @@ class Economy(common.CommandTest):
                             economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
         self.assertLess(run["attack"]["profit_ratio"], 1)
 
+    def test_neither_a_low_declared_speed_nor_a_new_identity_adds_cores(self):
+        wide = {"load": 0.3, "mix": [{"cores": cores} for cores in (1, 2, 4, 8)]}
+        for jobs, attacker in ((wide, {"cores": 2, "speed": 0.3}),
+                               ({"load": 0.9}, {"rejoin_after": 10, "keeps_owner": True})):
+            run = self.simulate([volunteers(f"home{cores}", 30, cores) for cores in (2, 4, 8)],
+                                {"jobs": 16000} | jobs, credits={}, attacker=attacker,
+                                economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
+            self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, attacker)
+
+    def test_the_trusted_tier_runs_a_job_whose_failure_has_used_up_the_other_nodes(self):
+        run = self.simulate([volunteers("home", 3, 4, speed=0.1)],
+                            {"jobs": 1, "load": 0.1, "mix": [{"slots": 8}]})
+        self.assertEqual((run["jobs_finished"], run["jobs_timed_out"], run["jobs_failed"]),
+                         (1, 0, 0))
+
+    def test_a_run_ends_when_too_few_providers_are_left_for_its_checks(self):
+        for seed in (2, 3):
+            run = self.simulate([volunteers(f"h{cores}", 20, cores) for cores in (2, 4, 8)],
+                                {"jobs": 4000, "load": 0.3, "mix": [{"slots": 64}, {"share": 3}]},
+                                rules={"min_quorum": 2}, credits={}, attacker={"speed": 3},
+                                economy={"cost": 1.5, "cost_spread": 0.5, "review_every": "8h"},
+                                seed=seed)
+            self.assertGreater(run["jobs_unfinished"], 0)
+
     def test_the_first_wide_jobs_on_false_cores_earn_only_their_work(self):
         self.simulate([volunteers("home", 80, 2), volunteers("lab", 10, 8)],
                       {"jobs": 5000, "load": 0.15, "mix": [{"share": 4}, {"share": 1, "cores": 4}]},
@@ -113,6 +137,7 @@ class Economy(common.CommandTest):
                 self.assertEqual(run["credits"][f"rewards_{kind}"], paid if kind == fault else 0)
             self.assertIn(f"the reward formula was {says} for {paid} replicas",
                           self.succeeds("sim", "run", "s.yaml"))
+            self.assertIn(f"{fault} rewards", self.succeeds("sim", "run", "s.yaml", "--seeds=2"))
 
     def test_a_slow_node_does_not_raise_the_pay_of_a_replica_on_many_nodes(self):
         self.simulate([volunteers(name, 40, 4) for name in ("lab", "home")]

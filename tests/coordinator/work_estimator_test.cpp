@@ -138,6 +138,14 @@ TEST(SlowNodeFinder, NamesNeitherOfTwoNodesThatAlwaysRunTogether) {
   for (int job = 0; job < 1000; ++job) ASSERT_FALSE(finder.add(replica, true)) << job;
 }
 
+TEST(WidthMeter, ALowDeclaredSpeedDoesNotHideMissingCores) {
+  WidthMeter meter;
+  meter.add({core::JobId{1}, core::NodeId{1}, 8, seconds(133), seconds(300), seconds(100)}, {});
+  meter.add({core::JobId{1}, core::NodeId{2}, 8, seconds(300), seconds(300), seconds(290)}, {});
+  EXPECT_NE(meter.limit_of(core::NodeId{1}), nullptr);
+  EXPECT_EQ(meter.limit_of(core::NodeId{2}), nullptr);
+}
+
 TEST(WidthMeter, LimitsANodeWhileHalfOfItsWideJobsAreSlow) {
   WidthMeter meter;
   const core::NodeId node{1};
