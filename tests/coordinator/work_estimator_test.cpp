@@ -159,8 +159,8 @@ TEST(WidthMeter, LimitsANodeWhileHalfOfItsWideJobsAreSlow) {
   EXPECT_EQ(run(4, 100), 3U);
   EXPECT_EQ(run(4, 140), 0U);
   EXPECT_EQ(run(8, 200), 7U);
-  EXPECT_TRUE(meter.expire(core::at_seconds(86'399)).empty());
-  EXPECT_EQ(meter.expire(core::at_seconds(86'400)), std::vector{node});
+  EXPECT_TRUE(meter.expire(core::at_seconds(345'599)).empty());
+  EXPECT_EQ(meter.expire(core::at_seconds(345'600)), std::vector{node});
   EXPECT_FALSE(meter.has_limits());
 }
 
