@@ -283,8 +283,12 @@ void WorkEstimator::note_speed(const Timing& own, const Witness& witness) {
   if (end - speeds.data() < speed_quorum) return;
   std::uint32_t* const middle = speeds.data() + (end - speeds.data() - 1) / 2;
   std::nth_element(speeds.data(), middle, end);
-  const auto most = static_cast<std::uint32_t>(std::min<std::int64_t>(
-      UINT32_MAX, owners < speed_quorum ? own.declared_speed() : UINT32_MAX));
+  std::int64_t limit = owners < speed_quorum ? own.declared_speed() : UINT32_MAX;
+  // Peers that all lack the cores for this width would make a node that has them look fast.
+  const Record& narrowest = nodes_[own.node.value].front();
+  if (!is_calibrated(&record) && is_calibrated(&narrowest))
+    limit = std::min<std::int64_t>(limit, narrowest.median_speed);
+  const auto most = static_cast<std::uint32_t>(std::min<std::int64_t>(limit, UINT32_MAX));
   record.median_speed = std::min(*middle, most);
   record.top_speed = std::min(*std::max_element(middle, end), most);
 }

@@ -108,6 +108,16 @@ TEST(WorkEstimator, AWideJobIsCheckedUntilOneOfItsNodesHasShownItsCores) {
   for (int job = 0; job < 5; ++job) EXPECT_EQ(requests(on(3, 200, 4)), job < 3) << job;
 }
 
+TEST(WorkEstimator, PeersWithFalseCoresDoNotRaiseTheSpeedOfALargeNode) {
+  WorkEstimator estimator;
+  estimator.compare(1, std::array{on(1, 100), on(0, 100)});
+  for (std::uint32_t peer = 2; peer < 12; ++peer) {
+    const std::array both{on(1, 100, 16), on(peer, 200, 16)};
+    estimator.compare(1, both);
+    EXPECT_EQ(estimator.agreed_work_of(both), seconds(100)) << peer;
+  }
+}
+
 /// The nodes that are named after 2,000 replicas, each on four of 100 nodes.
 std::set<std::uint32_t> named_as_slow(const std::set<std::uint32_t>& slow, unsigned noise_percent) {
   SlowNodeFinder finder;
