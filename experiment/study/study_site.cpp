@@ -23,9 +23,10 @@ std::string holdout_warning(const formats::Study& study, const StudyOutcome& out
     return "this point was not tested on a hold-out, so its gain may be noise";
   if (row->violation > 0 || row->strands_jobs)
     return "this point violates the study's constraints on the hold-out";
-  if (!row->overrides.empty())
+  if (!row->overrides.empty()) {
     return fmt::format("the reward formula of this point gives {}",
                        fmt::join(row->overrides, ", "));
+  }
   const formats::StudyObjective& objective = study.options().objectives.front();
   const tuner::Comparison& change = row->to_default;
   const std::string figures =
