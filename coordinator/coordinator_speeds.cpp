@@ -89,15 +89,21 @@ void Coordinator::State::measure_widths(const Contract& contract, const validato
   for (const WideRun& run : runs) {
     if (is_trusted(nodes_[run.first->nodes.first].spec)) continue;
     const WideRun& partner = runs[&run == runs.data() ? 1 : 0];
+    const core::Duration base = partner.first->took;
     const auto time_at = [&](std::uint32_t speed) {
-      return core::Duration{
-          speed == 0 ? INT64_MAX : scaled(partner.first->took.count(), partner.measured, speed)};
+      return core::Duration{speed == 0 ? INT64_MAX : scaled(base.count(), partner.measured, speed)};
     };
     WidthMeter::Run timed{.job = contract.job.id,
                           .node = {},
                           .took = run.first->took,
                           .expected = time_at(run.declared),
                           .usual = time_at(run.narrower)};
+    // A peer's speed may be underestimated, so a run that is slow only by that shows nothing.
+    if (timed.is_slow() && !is_trusted(nodes_[partner.first->nodes.first].spec)) {
+      timed.expected = std::max(timed.expected, base);
+      timed.usual = std::max(timed.usual, base);
+      if (!timed.is_slow()) continue;
+    }
     const auto share =
         run.shares.size() == 1 ? run.shares.front() : slow_nodes.add(run.shares, timed.is_slow());
     if (!share) continue;

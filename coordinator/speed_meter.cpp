@@ -68,7 +68,7 @@ void SpeedMeter::compare(std::span<const Run> runs, core::Time now) {
         node.samples,
         {partner->node,
          static_cast<std::uint32_t>(std::clamp<std::int64_t>(ratio, 1, 1000 * widest_factor)),
-         own.cores});
+         own.cores, partner->is_reference});
     estimate(node);
     expiries_.erase(own.node);
     if (node.listed >= node.declared) continue;
@@ -103,7 +103,9 @@ void SpeedMeter::estimate(Node& node) {
 std::uint32_t SpeedMeter::measured_below(core::NodeId node, std::uint32_t cores) const {
   std::int64_t lowest = UINT32_MAX;
   for (const Sample& sample : nodes_[node.value].samples) {
-    if (sample.cores < cores)
+    const bool is_known =
+        sample.has_reference || 2 * nodes_[sample.partner.value].samples.size() > speed_samples;
+    if (sample.cores < cores && is_known)
       lowest = std::min(lowest, scaled(sample.ratio_permille, measured(sample.partner), 1000));
   }
   return lowest == UINT32_MAX ? 0 : static_cast<std::uint32_t>(lowest);

@@ -42,7 +42,8 @@ class SpeedMeter {
   [[nodiscard]] std::uint32_t declared(core::NodeId node) const {
     return nodes_[node.value].declared;
   }
-  /// The lowest of its latest speeds on jobs of fewer cores. Zero if there is none.
+  /// The lowest of its latest speeds on jobs of fewer cores, beside partners of known speed. Zero
+  /// if there is none.
   [[nodiscard]] std::uint32_t measured_below(core::NodeId node, std::uint32_t cores) const;
   [[nodiscard]] bool is_empty() const { return nodes_.empty(); }
   [[nodiscard]] bool is_uneven() const { return levels_.size() > 1 || !expiries_.empty(); }
@@ -60,6 +61,7 @@ class SpeedMeter {
     core::NodeId partner;
     std::uint32_t ratio_permille = 1000;  ///< the node's speed to the partner's
     std::uint32_t cores = 1;
+    bool has_reference = false;
   };
   struct Node {
     std::uint32_t declared = 0;

@@ -77,7 +77,7 @@ NEXA_STORED_BY_HAND(coordinator::Contracts) {
   }
 }
 
-NEXA_STORED(coordinator::SpeedMeter::Sample, partner, ratio_permille, cores);
+NEXA_STORED(coordinator::SpeedMeter::Sample, partner, ratio_permille, cores, has_reference);
 NEXA_STORED(coordinator::SpeedMeter::Node, declared, measured, listed, samples);
 NEXA_STORED(coordinator::SpeedMeter, nodes_, levels_, expiries_, next_expiry_);
 NEXA_STORED(coordinator::WidthLimit, cores, until, job);

@@ -12,6 +12,13 @@ pay, work, machine = (table[name][:] for name in ("pay_microcredits", "work_us",
 for rows in (machine < 40, (machine >= 40) & (machine < 80)):
     print(3600 * pay[rows].sum() / work[rows].sum())"""
 
+FEWEST_WIDE_JOBS = """import h5py, numpy, sys
+table = h5py.File(sys.argv[1])["replicas"]
+wide = table["machine"][:][table["cores_held"][:] == 4]
+counts = numpy.bincount(wide)[:50]
+print(counts.min() / counts.mean())"""
+UNLIKE = ({"cores": 1, "speed": 0.7}, {"cores": 2}, {"cores": 2, "speed": 1.3}, {"cores": 8})
+
 
 def volunteers(name, count, cores, **keys):
     return {"name": name, "count": count, "owners": count, "owner": name, "tier": "cpu",
@@ -118,6 +125,13 @@ class Economy(common.CommandTest):
                                 economy={"cost": 1.5, "cost_spread": 0.5, "review_every": "8h"},
                                 seed=seed)
             self.assertGreater(run["jobs_unfinished"], 0)
+
+    def test_partners_that_declare_a_low_speed_take_no_wide_jobs_from_a_steady_node(self):
+        self.simulate([volunteers(f"g{i}", 50, **kind) for i, kind in enumerate(UNLIKE[::-1])],
+                      {"jobs": 15000, "load": 0.1, "mix": [{"share": 4}, {"share": 1, "cores": 4}]},
+                      attacker={"speed": 0.3}, outputs={"hdf5": "run.h5"})
+        self.assertGreater(float(subprocess.check_output(
+            ["/usr/bin/python3", "-c", FEWEST_WIDE_JOBS, self.folder / "run.h5"])), 0.5)
 
     def test_the_first_wide_jobs_on_false_cores_earn_only_their_work(self):
         self.simulate([volunteers("home", 80, 2), volunteers("lab", 10, 8)],
