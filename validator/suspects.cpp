@@ -179,7 +179,9 @@ bool ValidatorState::attribute_mismatch(const JobRecord& job, std::size_t index,
   } else if (!suspicion.suspect) {
     suspicion.charges.clear();
   }
-  add_to_tally(suspicion, job, true);
+  // Blame for a result of several machines is only an estimate, so it suspects and never convicts.
+  if (!config.features().adds_up_evidence() || machines_of(job.replicas[index]).size() == 1)
+    add_to_tally(suspicion, job, true);
   suspect(machine, node, loss);
   if (!machine.quarantined_until && mismatch_rate_stands_out(machine)) {
     confirm(machine, node, loss_of(job, index, Evidence::mismatch_rate, now));
