@@ -133,6 +133,19 @@ class Economy(common.CommandTest):
         self.assertGreater(float(subprocess.check_output(
             ["/usr/bin/python3", "-c", FEWEST_WIDE_JOBS, self.folder / "run.h5"])), 0.5)
 
+    def test_a_share_in_wrong_results_of_several_nodes_convicts_nobody(self):
+        annex = {"name": "annex", "count": 1, "owner": "office", "tier": "hpc", "cores": 128,
+                 "memory": "64 GiB"}
+        run = self.simulate(
+            [volunteers(f"g{i}", 50, **kind) for i, kind in enumerate(UNLIKE)] + [annex],
+            {"jobs": 50000, "load": 0.15, "mix": [{"share": 0.8}, {"share": 0.2, "slots": 8}]},
+            128, {"target_nresults": 1}, credits={}, seed=2000001,
+            economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0},
+            attacker={"gang": 40, "keeps_owner": True, "lie_rate": 0.02,
+                      "when_outvoted": "rejoins"})
+        self.assertGreater(run["validation"]["attribution"]["honest_suspicions"], 0)
+        self.assertEqual(run["validation"]["honest_convicted"], 0)
+
     def test_the_first_wide_jobs_on_false_cores_earn_only_their_work(self):
         self.simulate([volunteers("home", 80, 2), volunteers("lab", 10, 8)],
                       {"jobs": 5000, "load": 0.15, "mix": [{"share": 4}, {"share": 1, "cores": 4}]},
