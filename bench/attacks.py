@@ -25,7 +25,7 @@ COLUMNS = {"quorum of 2": "{policy: fixed, target_nresults: 2, min_quorum: 2}",
 # The same nodes, with a fifth of the users submitting jobs that vary or crash.
 USERS = {**{mix.replace("mix-", "users-"): what for mix, what in MIXES.items()},
          "users-evaders": "10 % saboteurs that recognise control jobs"}
-RULE_SETS = ("strikes", "lottery")
+RULE_SETS = ("strikes", "measured")
 PAIRS = {"a04-commit-reveal": "copying results, `commit_reveal`",
          "a08-domain-placement": "one owner's colluders, `domain_placement`",
          "a10-identity-cost": "Sybil identities, `identity_cost` and `vesting`",
@@ -86,7 +86,7 @@ def mix_section(runs):
     rows, convicted = [], 0
     for mix, what in MIXES.items():
         plain = [runs[mix, column]["validation"] for column in COLUMNS]
-        varying = runs[mix.replace("mix-", "users-"), "lottery"]["validation"]
+        varying = runs[mix.replace("mix-", "users-"), "measured"]["validation"]
         figures = varying["attribution"]
         convicted += plain[-1]["honest_convicted"] + varying["honest_convicted"]
         rows.append([what,
@@ -112,7 +112,7 @@ def users_table(runs: dict[tuple[str, str], dict]) -> str:
                           str(figures["reproducible_accepted"]),
                           "–" if is_dead else f"{figures['replicas_per_reproducible_job']:.3f}"])
         rows.append([what] + [" / ".join(pair) for pair in zip(*cells)])
-    return measure.table(["mix, `strikes` / `lottery`", "honest slashed", "honest expelled",
+    return measure.table(["mix, `strikes` / `measured`", "honest slashed", "honest expelled",
                           "honest quarantined", "wrong", "accepted", "replicas per job"], rows)
 
 
