@@ -23,10 +23,6 @@ std::string holdout_warning(const formats::Study& study, const StudyOutcome& out
     return "this point was not tested on a hold-out, so its gain may be noise";
   if (row->violation > 0 || row->strands_jobs)
     return "this point violates the study's constraints on the hold-out";
-  if (!row->overrides.empty()) {
-    return fmt::format("the reward formula of this point gives {}",
-                       fmt::join(row->overrides, ", "));
-  }
   const formats::StudyObjective& objective = study.options().objectives.front();
   const tuner::Comparison& change = row->to_default;
   const std::string figures =
@@ -104,8 +100,13 @@ core::Result<std::vector<formats::ReportFact>> advice_on(const formats::Study& s
                                                          const StudyOutcome& outcome,
                                                          std::size_t point) {
   std::vector<formats::ReportFact> advice;
-  if (std::string warning = holdout_warning(study, outcome, point); !warning.empty())
-    advice.push_back({"warning", std::move(warning)});
+  std::string caveat = holdout_warning(study, outcome, point);
+  const auto row = std::ranges::find(outcome.holdout, std::optional(point), &HoldoutRow::point);
+  if (row != outcome.holdout.end() && !row->overrides.empty()) {
+    caveat += fmt::format("{}the reward formula of this point gives {}", caveat.empty() ? "" : "; ",
+                          fmt::join(row->overrides, ", "));
+  }
+  if (!caveat.empty()) advice.push_back({"warning", std::move(caveat)});
   base::Diagnostics diagnostics;
   std::vector<SimVariant> variants;
   for (const formats::StudySetting& setting :

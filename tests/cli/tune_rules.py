@@ -61,7 +61,8 @@ class Rules(daemon_lab.DaemonTest):
         reward = {"name": "formula", "value": "(a * sqrt(-price))", "a": span(1, 2, 1)}
         study = self.study({"credits": {"reward": reward}}, holdout=[{"name": "h", "seeds": 3}])
         self.assertRegex(self.succeeds("tune", study), r"formula of #\d gives undefined rewards")
-        self.assertIn("gives undefined rewards", self.nexa("tune", "apply", study).stderr)
+        self.assertRegex(self.nexa("tune", "apply", study).stderr,
+                         "within the noise.*gives undefined rewards")
 
     def test_the_slowest_group_of_providers_keeps_a_profit_too(self):
         study = self.reward_study()
