@@ -195,7 +195,7 @@ void RoundingRules::learn_from_classes(JobRecord& job) {
     };
     if (may_be_chaos(job, i, canonical) && replica.votes && any_result(job, repeats_it)) {
       diverged = state_.class_of(replica);
-    } else if (close(job, i, canonical) && !state_.differences.is_far(job) &&
+    } else if (close(job, i, canonical) && (!known.is_far || known.paired_until <= state_.now) &&
                !state_.classes.are_alike(state_.class_of(replica), own, job.pairing)) {
       known.have_agreed = true;
     }
