@@ -1,11 +1,14 @@
 #pragma once
 
 #include <array>
+#include <cmath>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
 
 #include "core/expression.hpp"
+#include "core/formula_faults.hpp"
 #include "core/policy_fields.hpp"
 
 // What the formula policies of the scheduler and the ledger share.
@@ -53,6 +56,7 @@ struct FormulaConstants {
   double d = 1;
   double e = 1;
   double f = 1;
+  mutable FormulaFaults faults;
 
   /// The policy's own names, and then those of the constants.
   template <class... Name>
@@ -94,13 +98,30 @@ struct FormulaConstants {
     return {};
   }
 
-  /// `values` are those of the policy's own names.
+  /// `values` are those of the policy's own names. NaN is noted in `faults`.
   template <class Names, class... Value>
   [[nodiscard]] double evaluate(const Formula<Names>& formula, Value... values) const {
+    return evaluate_with([](double) { return std::optional<FormulaFault>(); }, formula, values...);
+  }
+
+  /// The same, where `fault_of` says which numbers the policy will replace.
+  template <class FaultOf, class Names, class... Value>
+  [[nodiscard]] double evaluate_with(FaultOf fault_of, const Formula<Names>& formula,
+                                     Value... values) const {
     static_assert(sizeof...(Value) + 6 == Names::all.size());
-    return formula.expression.evaluate(
-        std::array{static_cast<double>(values)..., a, b, c, d, e, f});
+    const std::array inputs{static_cast<double>(values)..., a, b, c, d, e, f};
+    const double value = formula.expression.evaluate(inputs);
+    const auto fault = std::isnan(value) ? FormulaFault::undefined : fault_of(value);
+    if (fault) faults.add(*fault, formula.expression, Names::all, inputs);
+    return value;
   }
 };
+
+/// Those of a policy whose parameters hold a formula, or null.
+template <class Policy>
+const FormulaFaults* formula_faults_of(const Policy& policy) {
+  if constexpr (requires { policy.params.faults; }) return &policy.params.faults;
+  return nullptr;
+}
 
 }  // namespace nexa::core

@@ -99,14 +99,6 @@ concept SetsReward = requires(P policy, const RewardedJob& job, std::span<const 
   policy.reward(job, views, charges, factors);
 };
 
-/// Beside `reward`: `RewardOverrides overrides() const` says how often the policy could not pay
-/// what its user has written. A simulation reports that.
-struct RewardOverrides {
-  std::uint64_t undefined = 0;
-  std::uint64_t negative = 0;
-  std::uint64_t capped = 0;
-};
-
 /// Beside `reward`: `Amount most(Amount price) const`, the most that a replica can be charged where
 /// no replica of the job has a higher price than that; without it, that price.
 template <class P>

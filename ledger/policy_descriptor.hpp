@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/formula.hpp"
 #include "core/policy_fields.hpp"
 #include "core/result.hpp"
 #include "core/storage/stored.hpp"
@@ -27,6 +28,8 @@ class PricePolicy {
   [[nodiscard]] virtual std::optional<StreamRate> stream_rate() const = 0;
   /// Whether that rate is due for each core of a replica.
   [[nodiscard]] virtual bool streams_per_core() const { return false; }
+  /// Null unless the policy is a formula.
+  [[nodiscard]] virtual const core::FormulaFaults* formula_faults() const { return nullptr; }
 
   std::string text;  ///< that `make_price_policy` has read
 };
@@ -42,7 +45,8 @@ class RewardPolicy {
   virtual void reward(const RewardedJob& job, std::span<const RewardView> views,
                       std::span<Amount> charges, std::span<const Factors> factors) = 0;
   [[nodiscard]] virtual Amount most(Amount price) const = 0;
-  [[nodiscard]] virtual RewardOverrides overrides() const { return {}; }
+  /// Null unless the policy is a formula.
+  [[nodiscard]] virtual const core::FormulaFaults* formula_faults() const { return nullptr; }
   /// Writes what it has learnt to a snapshot, or reads it.
   virtual void store(core::Serializer& /*serializer*/) {}
 
@@ -125,6 +129,9 @@ class PriceModel final : public PricePolicy {
     if constexpr (requires { policy_.streams_per_core(); }) return policy_.streams_per_core();
     return false;
   }
+  const core::FormulaFaults* formula_faults() const override {
+    return core::formula_faults_of(policy_);
+  }
 
  private:
   std::string_view name_;
@@ -144,9 +151,8 @@ class RewardModel final : public RewardPolicy {
     if constexpr (RaisesReward<P>) return policy_.most(price);
     return price;
   }
-  RewardOverrides overrides() const override {
-    if constexpr (requires { RewardOverrides{policy_.overrides()}; }) return policy_.overrides();
-    return {};
+  const core::FormulaFaults* formula_faults() const override {
+    return core::formula_faults_of(policy_);
   }
   void store(core::Serializer& serializer) override {
     if constexpr (requires { policy_.store(serializer); }) policy_.store(serializer);

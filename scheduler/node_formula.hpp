@@ -1,5 +1,8 @@
 #pragma once
 
+#include <cmath>
+#include <optional>
+
 #include "scheduler/policy.hpp"
 #include "scheduler/policy_fields.hpp"
 
@@ -25,13 +28,18 @@ struct NodeFormula : core::FormulaConstants {
   }
 
   [[nodiscard]] double of(const RequestView& request, const core::NodeSpec& node) const {
+    // Usually a division by a price of 0, which makes all such nodes alike.
+    const auto fault_of = [](double result) {
+      return std::isinf(result) ? std::optional(core::FormulaFault::infinite) : std::nullopt;
+    };
     constexpr double kib_per_gib = 1 << 20;
     const core::Resources& slot = request.per_slot;
-    return evaluate(value, slot.cores, slot.gpus,
-                    static_cast<double>(slot.memory_kib) / kib_per_gib, node.capacity.cores,
-                    node.capacity.gpus, static_cast<double>(node.capacity.memory_kib) / kib_per_gib,
-                    node.tier.value, node.speed_permille / 1000.0,
-                    static_cast<double>(node.price_per_core_hour.micro()) / 1e6, node.trust_bucket);
+    return evaluate_with(
+        fault_of, value, slot.cores, slot.gpus, static_cast<double>(slot.memory_kib) / kib_per_gib,
+        node.capacity.cores, node.capacity.gpus,
+        static_cast<double>(node.capacity.memory_kib) / kib_per_gib, node.tier.value,
+        node.speed_permille / 1000.0, static_cast<double>(node.price_per_core_hour.micro()) / 1e6,
+        node.trust_bucket);
   }
 };
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/assert.hpp"
+#include "core/formula.hpp"
 #include "core/result.hpp"
 #include "core/slurm_settings.hpp"
 #include "scheduler/policy.hpp"
@@ -38,6 +39,8 @@ class Policy {
   [[nodiscard]] virtual bool plans_reservations() const = 0;
   /// Not null if the policy is the model of Slurm (see `scheduler/slurm/slurm_scheduler.hpp`).
   [[nodiscard]] virtual const core::SlurmSettings* slurm_settings() const { return nullptr; }
+  /// Null unless the policy is a formula.
+  [[nodiscard]] virtual const core::FormulaFaults* formula_faults() const { return nullptr; }
 };
 
 /// A policy before its parameters are set: what `nexa policy list|doc` prints, and how to make it.
@@ -122,6 +125,9 @@ class PolicyModel final : public Policy {
   const core::SlurmSettings* slurm_settings() const override {
     if constexpr (requires { policy_.slurm_settings(); }) return &policy_.slurm_settings();
     return nullptr;
+  }
+  const core::FormulaFaults* formula_faults() const override {
+    return core::formula_faults_of(policy_);
   }
 
  private:

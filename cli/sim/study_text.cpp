@@ -46,13 +46,7 @@ std::string holdout_text(const formats::Study& study, const experiment::StudyOut
     cells.push_back(is_plain ? "the default" : judgement(study, row));
     table.add(std::move(cells));
   }
-  std::string text = table.text({}, 0);
-  for (const experiment::HoldoutRow& row : outcome.holdout) {
-    if (row.overrides.empty()) continue;
-    text += fmt::format("warning: the reward formula of {} gives {}\n", row.name,
-                        fmt::join(row.overrides, ", "));
-  }
-  return text;
+  return table.text({}, 0);
 }
 
 std::string responses_text(const formats::Study& study, const experiment::StudyOutcome& outcome) {
@@ -127,6 +121,8 @@ std::string to_text(const formats::Study& study, const experiment::StudyOutcome&
                                           base::counted(result.runs, "run"), result.runs_saved));
   for (const std::size_t best : result.best) text += point_text(study, result, best);
   if (!outcome.holdout.empty()) text += '\n' + holdout_text(study, outcome);
+  for (const std::string& line : experiment::formula_warnings(outcome))
+    text += "warning: " + line + '\n';
   return text + responses_text(study, outcome);
 }
 

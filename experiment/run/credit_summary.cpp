@@ -4,7 +4,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "base/text/words.hpp"
 #include "core/behaviour.hpp"
 
 namespace nexa::experiment {
@@ -75,17 +74,6 @@ std::string disputes_text(const CreditFigures& figures) {
   return text;
 }
 
-std::string overrides_text(const ledger::RewardOverrides& overrides) {
-  const auto line = [](std::uint64_t count, std::string_view fault, std::string_view pay) {
-    return count == 0 ? std::string()
-                      : fmt::format("{:<14}the reward formula was {} for {}, which earned {}\n",
-                                    "warning", fault, base::counted(count, "replica"), pay);
-  };
-  return line(overrides.undefined, "undefined", "the price") +
-         line(overrides.negative, "negative", "nothing") +
-         line(overrides.capped, "above its 'cap'", "the cap");
-}
-
 }  // namespace
 
 Json credits_json(const CreditFigures& figures) {
@@ -113,10 +101,7 @@ Json credits_json(const CreditFigures& figures) {
        {{"joined", figures.joined}, {"left", figures.left}, {"whitewashed", figures.whitewashed}}},
       {"behaviours", behaviours_json(figures.behaviours)},
       {"flows", flows_json(figures.flows)},
-      {"audits", figures.audits.micro()},
-      {"rewards_undefined", figures.overrides.undefined},
-      {"rewards_negative", figures.overrides.negative},
-      {"rewards_capped", figures.overrides.capped}};
+      {"audits", figures.audits.micro()}};
 }
 
 std::string credits_text(const CreditFigures& figures) {
@@ -129,8 +114,8 @@ std::string credits_text(const CreditFigures& figures) {
                       "in escrow", rough(figures.unvested), rough(figures.held));
   text += fmt::format("{:<14}{} of stakes; Gini of earnings {:.2f}\n", "slashed",
                       rough(figures.slashed), figures.gini);
-  return text + overrides_text(figures.overrides) + disputes_text(figures) +
-         providers_text(figures) + behaviours_text(figures.behaviours);
+  return text + disputes_text(figures) + providers_text(figures) +
+         behaviours_text(figures.behaviours);
 }
 
 }  // namespace nexa::experiment

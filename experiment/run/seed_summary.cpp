@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "base/text/words.hpp"
-#include "experiment/run/credit_summary.hpp"
 #include "formats/results/report_table.hpp"
 #include "tuner/comparison.hpp"
 
@@ -74,13 +73,7 @@ void SeedSummary::collect(const nlohmann::ordered_json& object, const std::strin
 
 std::string SeedSummary::to_text(const std::string& name) const {
   formats::ReportTable table{{}, {"", "mean", "95 % interval", "least", "most"}, {}};
-  std::vector shown(main_metrics.begin(), main_metrics.end());
-  for (const auto& [key, label] : reward_override_metrics) {
-    const auto found = samples_.find(key);
-    if (found != samples_.end() && std::ranges::max(found->second) > 0)
-      shown.emplace_back(key, label);
-  }
-  for (const auto& [key, label] : shown) {
+  for (const auto& [key, label] : main_metrics) {
     const auto found = samples_.find(std::string(key));
     if (found == samples_.end()) continue;
     const auto [mean, half] = estimate_mean(found->second);
@@ -89,9 +82,18 @@ std::string SeedSummary::to_text(const std::string& name) const {
                           half ? "+/- " + four_digits(*half) : "-", four_digits(*least),
                           four_digits(*most)});
   }
-  return fmt::format("== {}: {} from {}, policy {}\n{}", name, base::counted(runs_.size(), "seed"),
-                     runs_.front().at("seed").dump(), runs_.front().at("policy").get<std::string>(),
-                     formats::to_text(table, table.rows.size()));
+  std::string warnings;
+  for (const nlohmann::ordered_json& run : runs_) {
+    if (!warnings.empty()) break;
+    for (const auto& text : run.at("formula_warnings")) {
+      warnings += fmt::format("warning: with seed {}, {}\n", run.at("seed").dump(),
+                              text.get<std::string>());
+    }
+  }
+  return fmt::format("== {}: {} from {}, policy {}\n{}{}", name,
+                     base::counted(runs_.size(), "seed"), runs_.front().at("seed").dump(),
+                     runs_.front().at("policy").get<std::string>(),
+                     formats::to_text(table, table.rows.size()), warnings);
 }
 
 nlohmann::ordered_json SeedSummary::to_json() const {

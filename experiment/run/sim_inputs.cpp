@@ -203,6 +203,12 @@ class Loader {
     if (!flags_.policy.empty()) {
       auto loaded = load_policy_option("--policy", flags_.policy, diagnostics_);
       if (!loaded) return;
+      if (loaded->has_only_sections) {
+        formats::apply_sections(policy, inputs_.spec.validation, inputs_.spec.credits,
+                                diagnostics_);
+        loaded->text = policy.text;
+        loaded->components = policy.components;
+      }
       policy = std::move(*loaded);
       if (formats::is_policy_file(flags_.policy)) start_digest(flags_.policy);
     } else if (policy.place.source && policy.place.source->file() != flags_.scenario) {

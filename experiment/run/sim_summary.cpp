@@ -106,6 +106,19 @@ std::string utilization_text(const simulator::JobStatistics& jobs) {
   return text;
 }
 
+void add_formula_json(const simulator::SimulationResult& result, Json& document) {
+  Json counts;
+  for (const std::string_view kind : coordinator::formula_kinds) counts[std::string(kind)] = 0;
+  Json texts = Json::array();
+  for (const coordinator::FormulaWarning& warning : result.formula_warnings) {
+    Json& count = counts[std::string(warning.kind)];
+    count = count.get<std::uint64_t>() + warning.count;
+    texts.push_back(warning.text);
+  }
+  document["formula_faults"] = std::move(counts);
+  document["formula_warnings"] = std::move(texts);
+}
+
 std::string file_rows(const std::vector<std::string>& files) {
   std::string text;
   for (const std::string& file : files)
@@ -149,6 +162,8 @@ std::string to_text(const RunSummary& summary) {
   const SiteCheck site = site_check(summary);
   text += platform_rows(summary) + fact_lines(site.facts());
   text += base::labelled_line("policy", summary.meta.policy);
+  for (const coordinator::FormulaWarning& warning : result.formula_warnings)
+    text += base::labelled_line("warning", warning.text);
   text += base::labelled_line("jobs", job_counts(summary));
   text += base::labelled_line("makespan", rough_duration(jobs.makespan_s));
   text += base::labelled_line("utilization", utilization_text(jobs));
@@ -220,6 +235,7 @@ std::string to_json(const RunSummary& summary) {
   document["credits"] = result.credits ? credits_json(*result.credits) : Json();
   document["coordinator"] = result.coordinator ? coordinator_json(*result.coordinator) : Json();
   if (const auto attack = attack_figures(result)) document["attack"] = attack_json(*attack);
+  add_formula_json(result, document);
   document["read_s"] = summary.read_s;
   document["simulate_s"] = summary.simulate_s;
   document["wall_s"] = summary.wall_s;

@@ -14,10 +14,15 @@ simulator::SimulationResult simulate(const SimInputs& inputs, simulator::Simulat
                                      Cleanup cleanup) {
   options.record_waits = options.record_waits || !inputs.workload.partitions.of_job.empty();
   if (inputs.spec.validation) {
+    simulator::ValidationSetup setup = validation_setup(inputs);
+    const auto price = setup.credits ? setup.credits->price : nullptr;
+    const auto reward = setup.credits ? setup.credits->reward : nullptr;
     auto simulation = std::make_unique<simulator::ValidatedSimulation>(
-        inputs.platform, inputs.workload, inputs.policies, validation_setup(inputs),
-        inputs.spec.seed, std::move(options));
+        inputs.platform, inputs.workload, inputs.policies, std::move(setup), inputs.spec.seed,
+        std::move(options));
     simulator::SimulationResult result = simulation->run();
+    result.formula_warnings =
+        coordinator::formula_warnings(inputs.policies, price.get(), reward.get());
     // Never destroyed, but reachable, so that leak checkers accept it.
     static auto* const kept = new std::vector<std::unique_ptr<simulator::ValidatedSimulation>>();
     if (cleanup == Cleanup::at_exit) kept->push_back(std::move(simulation));
@@ -26,9 +31,12 @@ simulator::SimulationResult simulate(const SimInputs& inputs, simulator::Simulat
   std::optional<simulator::AvailabilityTimeline> outages;
   if (!inputs.spec.availability.empty())
     outages.emplace(inputs.platform, availability_of(inputs), inputs.spec.seed);
-  return simulator::Simulation(inputs.platform, inputs.workload, inputs.policies,
-                               std::move(options), std::move(outages))
-      .run();
+  simulator::SimulationResult result =
+      simulator::Simulation(inputs.platform, inputs.workload, inputs.policies, std::move(options),
+                            std::move(outages))
+          .run();
+  result.formula_warnings = coordinator::formula_warnings(inputs.policies, nullptr, nullptr);
+  return result;
 }
 
 }  // namespace nexa::experiment

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/text/words.hpp"
-#include "experiment/run/credit_summary.hpp"
 #include "experiment/study/best_response.hpp"
 #include "experiment/study/study_sampler.hpp"
 
@@ -70,6 +70,13 @@ std::set<std::string> broken_constraints(const formats::Study& study,
   return broken;
 }
 
+void note_faulty_formulas(const std::string& name, const Figures& figures, StudyOutcome& outcome) {
+  for (const std::string_view kind : coordinator::formula_kinds) {
+    const auto faults = figures.find(fmt::format("formula_faults.{}", kind));
+    if (faults != figures.end() && faults->second > 0) outcome.faulty_formulas[name].emplace(kind);
+  }
+}
+
 /// Fills in a row from its figures and the default's, each by block and then by attack.
 void assess(const formats::Study& study, std::span<const Attack> attacks,
             std::span<const std::optional<Figures>> own,
@@ -85,11 +92,6 @@ void assess(const formats::Study& study, std::span<const Attack> attacks,
   }
   row.violation = tuner::violation_of(compared);
   row.broken = broken_constraints(study, compared);
-  for (const std::optional<Figures>& run : own) {
-    for (const auto& [name, label] : reward_override_metrics) {
-      if (run && run->contains(name) && run->at(name) > 0) row.overrides.insert(label);
-    }
-  }
   for (std::size_t i = 0; i < own.size() && !study.tunes_attacker(); ++i) {
     const auto &here = own[i], &there = usual[i];
     row.strands_jobs = row.strands_jobs || (here && there && strands_jobs(*here, *there));
@@ -142,6 +144,9 @@ bool judge(const formats::Study& study, StudyRuns& runs, std::vector<Attack> att
   for (std::size_t i = 0; i < rows.size(); ++i) {
     // The default is the first row.
     assess(study, attacks, all.subspan(i * per_row, per_row), all.first(per_row), rows[i]);
+    for (const std::optional<Figures>& run : all.subspan(i * per_row, per_row)) {
+      if (run) note_faulty_formulas(rows[i].name, *run, outcome);
+    }
   }
   if (rows.front().figures.size() < study.holdout().size()) return true;
   for (HoldoutRow& row : rows) {
@@ -157,6 +162,18 @@ bool judge(const formats::Study& study, StudyRuns& runs, std::vector<Attack> att
 
 std::string difference_text(double difference) {
   return fmt::format("{:+.1f} %", (tuner::ratio_of(difference) - 1) * 100);
+}
+
+std::vector<std::string> formula_warnings(const StudyOutcome& outcome, std::string_view name) {
+  std::vector<std::string> lines;
+  for (const auto& [policy, kinds] : outcome.faulty_formulas) {
+    if (!name.empty() && name != policy) continue;
+    lines.push_back(fmt::format(
+        "under {}, the formula for the {} gave values that are undefined or out of range; "
+        "'nexa sim run' with its policy shows them",
+        policy, fmt::join(kinds, " and the ")));
+  }
+  return lines;
 }
 
 std::string point_name(std::size_t candidate) {
@@ -190,6 +207,10 @@ StudyOutcome conclude(const formats::Study& study, StudyRuns& runs) {
     policy = {.baseline = {},
               .places = outcome.search.candidates[outcome.search.best.front()].point};
   }
+  for (const std::size_t best : outcome.search.best) {
+    note_faulty_formulas(point_name(best),
+                         runs.trials().means_of(outcome.search.candidates[best].point), outcome);
+  }
   outcome.is_complete = study.holdout().empty() || judge(study, runs, attacks, outcome);
   return outcome;
 }
@@ -204,6 +225,7 @@ std::string to_json(const formats::Study& study, const StudyOutcome& outcome) {
   document["runs_saved"] = outcome.search.runs_saved;
   for (const InstanceCheck& check : outcome.checks)
     check.site.add_to(document["sites"][check.name]);
+  document["formula_warnings"] = formula_warnings(outcome);
   document["best"] = Json::array();
   document["holdout_blocks"] = Json::array();
   for (const formats::StudyBlock& block : study.holdout()) {

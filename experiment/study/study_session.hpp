@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "experiment/run/site_check.hpp"
@@ -32,7 +34,6 @@ struct HoldoutRow {
   double violation = 0;
   std::set<std::string> broken;         ///< the figures of those constraints
   bool strands_jobs = false;            ///< in some block, see `strands_jobs`
-  std::set<std::string> overrides;      ///< the labels of its `reward_override_metrics` above zero
   std::vector<BestResponse> responses;  ///< by objective of the adversary
 };
 
@@ -48,12 +49,17 @@ struct StudyOutcome {
   std::vector<std::string> instances;  ///< of the hold-out
   std::vector<HoldoutRow> holdout;     ///< baselines, the default first, and then the best points
   bool is_complete = false;            ///< all runs were made
-  std::vector<InstanceCheck> checks;   ///< see `check_instances`; `conclude` leaves them out
+  /// By the name of a baseline or a best point: its kinds of formula whose values were replaced.
+  std::map<std::string, std::set<std::string>> faulty_formulas;
+  std::vector<InstanceCheck> checks;  ///< see `check_instances`; `conclude` leaves them out
 };
 
 /// Searches as the study says, and tries the best points and all baselines on the hold-out. Where
 /// the journal has all runs, none is made, and the outcome is that of the process that made them.
 StudyOutcome conclude(const formats::Study& study, StudyRuns& runs);
+
+/// One line for each entry of `faulty_formulas`, or only for the one named.
+std::vector<std::string> formula_warnings(const StudyOutcome& outcome, std::string_view name = {});
 
 /// A relative difference of `tuner::Candidate::scores` as people read it: `-57.1 %`.
 std::string difference_text(double difference);

@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "core/suggest.hpp"
-#include "experiment/run/credit_summary.hpp"
 #include "experiment/run/sim_summary.hpp"
 #include "experiment/run/simulate.hpp"
 #include "formats/config/unused_settings.hpp"
@@ -126,10 +125,8 @@ Result<Figures> StudySimulator::run(const StudyRun& run) {
     const Json* const value = find_figure(document, name);
     if (value != nullptr && value->is_number()) figures[std::string(name)] = value->get<double>();
   }
-  for (const auto& [name, label] : reward_override_metrics) {
-    const Json* const value = find_figure(document, name);
-    if (value != nullptr) figures[name] = value->get<double>();
-  }
+  for (const coordinator::FormulaWarning& warning : result.formula_warnings)
+    figures[fmt::format("formula_faults.{}", warning.kind)] += static_cast<double>(warning.count);
   const auto keep = [&](const base::Located<std::string>& figure) {
     const Json* const value = find_figure(document, figure.value);
     if (value == nullptr || !value->is_number()) return false;

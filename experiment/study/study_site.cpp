@@ -1,7 +1,6 @@
 #include "experiment/study/study_site.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -101,12 +100,9 @@ core::Result<std::vector<formats::ReportFact>> advice_on(const formats::Study& s
                                                          std::size_t point) {
   std::vector<formats::ReportFact> advice;
   std::string caveat = holdout_warning(study, outcome, point);
-  const auto row = std::ranges::find(outcome.holdout, std::optional(point), &HoldoutRow::point);
-  if (row != outcome.holdout.end() && !row->overrides.empty()) {
-    caveat += fmt::format("{}the reward formula of this point gives {}", caveat.empty() ? "" : "; ",
-                          fmt::join(row->overrides, ", "));
-  }
   if (!caveat.empty()) advice.push_back({"warning", std::move(caveat)});
+  for (std::string& line : formula_warnings(outcome, point_name(point)))
+    advice.push_back({"warning", std::move(line)});
   base::Diagnostics diagnostics;
   std::vector<SimVariant> variants;
   for (const formats::StudySetting& setting :

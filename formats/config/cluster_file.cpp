@@ -37,7 +37,7 @@ struct SponsorFields {
 
 struct ClusterFields : SiteCatalog {
   std::string name;
-  PolicyText policy = split_policy("fcfs+easy", base::Place{});
+  PolicyText policy = default_policy();
   std::vector<ClusterNodesEntry> nodes;
   ValidationSource validation;
   CreditSource credits;

@@ -115,8 +115,14 @@ class MappingReader {
         read_slot(at.entry(entry), entry.key);
       }
     }
-    if (policy_.components.empty() && at.diagnostics().count() == errors_before)
-      at.error("the policy specifies no order, backfill, filter or score");
+    if (!policy_.components.empty() || at.diagnostics().count() != errors_before) return;
+    policy_.has_only_sections = std::ranges::any_of(at.node().entries, [](const auto& entry) {
+      return entry.key == "validation" || entry.key == "credits";
+    });
+    if (!policy_.has_only_sections)
+      return at.error("the policy specifies no order, backfill, filter or score");
+    policy_.text = default_policy().text;
+    policy_.components = default_policy().components;
   }
 
  private:
@@ -206,6 +212,10 @@ PolicyText split_policy(std::string_view text, const base::Place& place) {
     policy.components.push_back(std::move(component));
   }
   return policy;
+}
+
+PolicyText default_policy() {
+  return split_policy("fcfs+easy", base::Place{});
 }
 
 core::Result<PolicyText> decode_policy(const base::SourcePtr& source,

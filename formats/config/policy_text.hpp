@@ -31,7 +31,12 @@ struct PolicyText {
   std::string file;
   /// The policy file that was read, for its `validation` and `credits`: see policy_sections.hpp.
   std::shared_ptr<const base::YamlDocument> document;
+  /// The file has only those sections, so the text is that of the default policy.
+  bool has_only_sections = false;
 };
+
+/// `fcfs+easy`.
+PolicyText default_policy();
 
 /// A policy as typed on the command line: the text form, or the name of a policy YAML.
 core::Result<PolicyText> load_policy(const std::string& text_or_file,

@@ -60,7 +60,7 @@ struct ScenarioFields {
   WorkloadFields workload;
   base::Located<std::string> platform;
   SiteSource site;
-  PolicyText policy = split_policy("fcfs+easy", base::Place{});
+  PolicyText policy = default_policy();
   std::uint64_t seed = 1;
   OutputFiles outputs;
   std::vector<core::RequesterGroup> requesters;

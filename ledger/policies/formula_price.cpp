@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cmath>
+#include <optional>
 
 #include "core/formula.hpp"
 #include "ledger/policy_descriptor.hpp"
@@ -30,13 +31,17 @@ struct FormulaPrice {
       return static_cast<double>(millionths) / 3.6e9;
     };
     const Usage& usage = view.usage;
-    const double credits =
-        params.evaluate(params.value, hours(usage.elapsed.count()), hours(usage.core_time.count()),
-                        hours(usage.gpu_time.count()), hours(usage.gib_seconds), view.tier.value);
+    constexpr double most_credits = 1e9;
+    const auto fault_of = [](double value) -> std::optional<core::FormulaFault> {
+      if (value < 0) return core::FormulaFault::negative;
+      return value > most_credits ? std::optional(core::FormulaFault::capped) : std::nullopt;
+    };
+    const double credits = params.evaluate_with(
+        fault_of, params.value, hours(usage.elapsed.count()), hours(usage.core_time.count()),
+        hours(usage.gpu_time.count()), hours(usage.gib_seconds), view.tier.value);
     factors.add("tier", view.tier.value, "");
     factors.add("elapsed", static_cast<Amount>(usage.elapsed.count()), "us");
     factors.add("core time", static_cast<Amount>(usage.core_time.count()), "us");
-    constexpr double most_credits = 1e9;
     return credits > 0 ? static_cast<Amount>(std::llround(std::min(credits, most_credits) * 1e6))
                        : 0;
   }

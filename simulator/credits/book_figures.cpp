@@ -278,7 +278,6 @@ CreditFigures Books::summarise(const Population& population,
   }
   sum_arbitrations(population, groups);
   sum_behaviours(population, end);
-  if (setup_.reward) figures_.overrides = setup_.reward->overrides();
   figures_.minted = credits_of(ledger::totals(ledger_).minted.magnitude);
   figures_.unpaid = credits_of(paymaster_.unpaid());
   figures_.audits += figures_.unpaid;

@@ -7,7 +7,6 @@
 
 #include "core/behaviour.hpp"
 #include "core/credits.hpp"
-#include "ledger/policy.hpp"
 
 namespace nexa::simulator {
 
@@ -73,7 +72,6 @@ struct CreditFigures {
   /// if no honest node has computed at a cost.
   std::optional<double> honest_return;
 
-  ledger::RewardOverrides overrides;
   std::vector<BehaviourMoney> behaviours;
   std::vector<MoneyFlow> flows;  ///< without empty ones
 };

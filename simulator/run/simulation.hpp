@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "coordinator/formula_warnings.hpp"
 #include "core/bytes/digest.hpp"
 #include "core/model/platform.hpp"
 #include "core/model/workload.hpp"
@@ -71,6 +72,7 @@ struct SimulationResult {
   std::optional<TrustSeries> trust;               ///< likewise
   std::optional<CreditFigures> credits;           ///< of runs that keep books
   std::optional<CoordinatorFigures> coordinator;  ///< of runs with a dishonest one
+  std::vector<coordinator::FormulaWarning> formula_warnings;  ///< left to the caller
   bool stopped_early = false;
 };
 

@@ -154,17 +154,46 @@ class Economy(common.CommandTest):
             self.assertAlmostEqual(pay, 1, delta=0.003)
 
     def test_rewards_that_differ_from_their_formula_are_reported(self):
-        for formula, fault, says in (("0 / 0", "undefined", "undefined"),
-                                     ("-price", "negative", "negative"),
-                                     ("3 * price", "capped", "above its 'cap'")):
+        for formula, says in (("0 / 0", "undefined"), ("-price", "negative"),
+                              ("3 * price", "above its 'cap'")):
             run = self.simulate([volunteers("home", 20, 1)], {"jobs": 50, "load": 0.1},
                                 credits={"reward": {"name": "formula", "value": f"({formula})"}})
             paid = run["replicas"] - run["validation"]["trusted_replicas"]
-            for kind in ("undefined", "negative", "capped"):
-                self.assertEqual(run["credits"][f"rewards_{kind}"], paid if kind == fault else 0)
-            self.assertIn(f"the reward formula was {says} for {paid} replicas",
-                          self.succeeds("sim", "run", "s.yaml"))
-            self.assertIn(f"{fault} rewards", self.succeeds("sim", "run", "s.yaml", "--seeds=2"))
+            self.assertEqual(run["formula_faults"],
+                             {"order": 0, "filter": 0, "score": 0, "price": 0, "reward": paid})
+            warning = f"the reward formula ({formula}) was {says} {paid} times"
+            self.assertIn(warning, self.succeeds("sim", "run", "s.yaml"))
+            self.assertIn(warning, self.succeeds("sim", "run", "s.yaml", "--seeds=2"))
+
+    def test_each_kind_of_formula_is_reported_with_an_example(self):
+        for more, warning in (
+                ({"policy": "formula:key=(0 / running)"}, "running = 0; such jobs are sorted last"),
+                ({"policy": "formula_filter:value=(gpus / node_gpus)"},
+                 "gpus = 0, node_gpus = 0; such nodes are excluded"),
+                ({"policy": "formula_score:value=(speed / gpus)"},
+                 "gpus = 0, speed = 1; such nodes all rank alike"),
+                ({"credits": {"price": "formula_price:value=(gpu_hours / gpu_hours)"}},
+                 "gpu_hours = 0; the price is then 0"),
+                ({"credits": {"price": "formula_price:value=(gpu_hours - a),a=2"}},
+                 "gpu_hours = 0, a = 2; the price is then 0")):
+            run = self.simulate([volunteers("home", 20, 1)], {"jobs": 50, "load": 0.1}, **more)
+            self.assertEqual([text.split("for example with ")[1]
+                              for text in run["formula_warnings"]], [warning])
+
+    def test_formulas_within_their_range_get_no_warning(self):
+        run = self.simulate([volunteers("home", 20, 1)], {"jobs": 50, "load": 0.1},
+                            policy="formula:key=(limit / wait)+formula_score:value=(speed / price)",
+                            credits={"price": "formula_price:value=(core_hours / 3)",
+                                     "reward": "formula_reward:value=(1.7 * price),cap=1.7"})
+        self.assertEqual(run["formula_warnings"], [])
+
+    def test_a_policy_file_with_only_a_reward_keeps_the_scheduling_policy(self):
+        before = self.simulate([volunteers("home", 20, 1)], {"jobs": 50, "load": 0.1},
+                               policy="sjf+conservative", credits={})
+        (self.folder / "half.yaml").write_text("credits: {reward: 'formula:value=(price / 2)'}")
+        after = self.document("sim", "run", "s.yaml", "--policy", "half.yaml")
+        self.assertEqual(after["policy"], before["policy"])
+        self.assertAlmostEqual(after["credits"]["paid"] / before["credits"]["paid"], 0.5, places=3)
 
     def test_a_slow_node_does_not_raise_the_pay_of_a_replica_on_many_nodes(self):
         self.simulate([volunteers(name, 40, 4) for name in ("lab", "home")]

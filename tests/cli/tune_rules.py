@@ -60,9 +60,11 @@ class Rules(daemon_lab.DaemonTest):
     def test_a_winner_whose_reward_is_undefined_gets_a_warning(self):
         reward = {"name": "formula", "value": "(a * sqrt(-price))", "a": span(1, 2, 1)}
         study = self.study({"credits": {"reward": reward}}, holdout=[{"name": "h", "seeds": 3}])
-        self.assertRegex(self.succeeds("tune", study), r"formula of #\d gives undefined rewards")
-        self.assertRegex(self.nexa("tune", "apply", study).stderr,
-                         "within the noise.*gives undefined rewards")
+        warning = r"under #\d, the formula for the reward gave values that are undefined"
+        self.assertRegex(self.succeeds("tune", study), warning)
+        self.assertRegex(self.nexa("tune", "apply", study).stderr, "(?s)within the noise.*" + warning)
+        without_holdout = self.study({"credits": {"reward": reward}}, name="other")
+        self.assertRegex(self.document("tune", without_holdout)["formula_warnings"][0], warning)
 
     def test_the_slowest_group_of_providers_keeps_a_profit_too(self):
         study = self.reward_study()
