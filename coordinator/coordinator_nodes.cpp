@@ -18,6 +18,7 @@ void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec,
                                                               : validator::TrustBucket::newcomer);
   tell_engine(scheduler::NodeAdded{node, known.spec}, now);
   speeds.declare(node, spec.speed_permille);
+  short_speeds.declare(node, spec.speed_permille);
   expected.note_change(now);
   validator::NodeJoined joined = joining_of(node);
   joined.inherits = inherits;
@@ -69,6 +70,7 @@ void Coordinator::State::change_node(core::NodeId node, const core::NodeSpec& sp
 void Coordinator::State::revise_node(core::NodeId node, const core::NodeSpec& spec,
                                      core::Time now) {
   speeds.declare(node, spec.speed_permille);
+  short_speeds.declare(node, spec.speed_permille);
   core::NodeSpec& own = nodes_[node.value].spec;
   own.speed_permille = speed_of(node);
   own.gpu_type = spec.gpu_type;

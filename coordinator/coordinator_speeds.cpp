@@ -61,9 +61,12 @@ std::vector<WideRun> wide_runs_of(const Contract& contract, const validator::Ver
 }  // namespace
 
 void Coordinator::State::declare_speeds() {
-  if (!speeds.is_empty()) return;
-  for (std::uint32_t node = 0; node < nodes_.size(); ++node)
-    speeds.declare(core::NodeId{node}, nodes_[node].spec.speed_permille);
+  const bool has_speeds = !speeds.is_empty();
+  for (std::uint32_t number = 0; number < nodes_.size(); ++number) {
+    const core::NodeId node{number};
+    if (!has_speeds) speeds.declare(node, nodes_[number].spec.speed_permille);
+    short_speeds.declare(node, speeds.declared(node));
+  }
 }
 
 void Coordinator::State::follow_speed(core::NodeId id, core::Time now) {
@@ -84,7 +87,11 @@ const WidthLimit* Coordinator::width_limit(core::NodeId node) const {
 void Coordinator::State::measure_widths(const Contract& contract, const validator::Verdict& verdict,
                                         core::Time now) {
   if (contract.job.request.cores() == 1 || verdict.replicas.size() < 2) return;
-  const std::vector<WideRun> runs = wide_runs_of(contract, verdict, speeds);
+  const bool is_short = std::ranges::any_of(contract.placed, [&](const Place& place) {
+    return is_timed(place, verdict) && place.took < least_measured_time;
+  });
+  const std::vector<WideRun> runs =
+      wide_runs_of(contract, verdict, is_short ? short_speeds : speeds);
   if (runs.size() < 2 || runs.front().first->timed_out) return;
   for (const WideRun& run : runs) {
     if (is_trusted(nodes_[run.first->nodes.first].spec)) continue;
@@ -99,13 +106,14 @@ void Coordinator::State::measure_widths(const Contract& contract, const validato
                           .expected = time_at(run.declared),
                           .usual = time_at(run.narrower)};
     // A peer's speed may be underestimated, so a run that is slow only by that shows nothing.
-    if (timed.is_slow() && !is_trusted(nodes_[partner.first->nodes.first].spec)) {
+    if (timed.excess() > core::Duration{} && !is_trusted(nodes_[partner.first->nodes.first].spec)) {
       timed.expected = std::max(timed.expected, base);
       timed.usual = std::max(timed.usual, base);
-      if (!timed.is_slow()) continue;
+      if (timed.excess() <= core::Duration{}) continue;
     }
-    const auto share =
-        run.shares.size() == 1 ? run.shares.front() : slow_nodes.add(run.shares, timed.is_slow());
+    const auto share = run.shares.size() == 1
+                           ? run.shares.front()
+                           : slow_nodes.add(run.shares, timed.excess() > core::Duration{});
     if (!share) continue;
     timed.node = share->node;
     timed.cores = share->cores;
@@ -132,6 +140,7 @@ void Coordinator::State::on(const validator::Verdict& verdict, core::Time now) {
   }
   measure_widths(*contract, verdict, now);
   speeds.compare(runs, now);
+  short_speeds.compare(runs, now);
   std::int64_t need = INT64_MAX;
   for (const SpeedMeter::Run& run : runs) {
     follow_speed(run.node, now);

@@ -141,6 +141,7 @@ struct Coordinator::State {
   Restrictions restrictions;
   ExpectedNodes expected;
   SpeedMeter speeds;
+  SpeedMeter short_speeds{SpeedMeter::Runs::short_ones};  ///< only to judge wide runs
   WidthMeter widths;
   SlowNodeFinder slow_nodes;
   core::Time next_review = core::never;

@@ -13,8 +13,9 @@ NEXA_MEMBERS(coordinator::Task, id, replica, running, purpose);
 NEXA_MEMBERS(coordinator::Place, replica, nodes, came_to_nothing, timed_out, started, took, slots);
 NEXA_MEMBERS(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed, started, family,
              run_limit, min_speed);
+NEXA_MEMBERS(coordinator::OwnerCores, owner, cores);
 NEXA_MEMBERS(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, speed_permille,
-             price_ppm, is_paid_by_time, slowest_speed_ppm);
+             price_ppm, is_paid_by_time, slowest_speed_ppm, owners);
 NEXA_MEMBERS(coordinator::JobDecision, outcome, why);
 NEXA_MEMBERS(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use,
              was_alone, was_unusual, quality, valid_in_a_row, work, is_apart);

@@ -14,16 +14,18 @@ std::uint64_t cores_of(const ledger::Usage& usage) {
 
 Timing timing_of(const PaidCopy& copy) {
   const ReplicaUse& use = *copy.use;
-  return {.node = copy.node,
-          .owner = use.owner,
-          .elapsed = use.held,
-          .speed_permille = use.speed_permille,
-          .is_reference = copy.trusted || use.is_paid_by_time,
-          .was_alone = copy.was_alone,
-          .was_unusual = copy.was_unusual,
-          .cores = static_cast<std::uint32_t>(
-              std::clamp<std::uint64_t>(cores_of(use.usage), 1, UINT32_MAX)),
-          .slowest_speed_ppm = use.slowest_speed_ppm};
+  return {
+      .node = copy.node,
+      .owner = use.owner,
+      .elapsed = use.held,
+      .speed_permille = use.speed_permille,
+      .is_reference = copy.trusted || use.is_paid_by_time,
+      .was_alone = copy.was_alone,
+      .was_unusual = copy.was_unusual,
+      .cores =
+          static_cast<std::uint32_t>(std::clamp<std::uint64_t>(cores_of(use.usage), 1, UINT32_MAX)),
+      .slowest_speed_ppm = use.slowest_speed_ppm,
+      .owners = use.owners.has_value() ? std::span(*use.owners) : std::span<const OwnerCores>()};
 }
 
 /// Only a result that could have stood alone has a chance of an audit. Any other is always

@@ -2,10 +2,12 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "core/ids.hpp"
 #include "core/request.hpp"
 #include "core/time.hpp"
+#include "ledger/containers/boxed.hpp"
 #include "ledger/contracts/job_terms.hpp"
 #include "validator/decision.hpp"
 
@@ -34,6 +36,12 @@ ledger::Usage usage_of(const core::Request& request, std::uint64_t cores, core::
 std::int64_t work_of(const core::Request& request, core::Duration elapsed,
                      std::uint32_t speed_permille);
 
+/// The cores that one owner gives to a replica on several nodes.
+struct OwnerCores {
+  core::OwnerId owner;
+  std::uint32_t cores = 0;
+};
+
 /// What a replica used, measured from outside, and how it ended.
 struct ReplicaUse {
   core::TierId tier;
@@ -47,6 +55,7 @@ struct ReplicaUse {
   bool is_paid_by_time = false;                   ///< as the site's own Slurm nodes are
   /// Of a replica on several nodes: the lowest `Paymaster::speed_ppm` among them. Otherwise zero.
   std::int64_t slowest_speed_ppm = 0;
+  ledger::Boxed<std::vector<OwnerCores>> owners{};  ///< likewise; without it, `owner` has all
 };
 
 /// How a job was decided, as far as it matters for what its replicas are charged.

@@ -56,9 +56,9 @@ void SpeedMeter::compare(std::span<const Run> runs, core::Time now) {
     const auto partner = std::find_if(runs.rbegin(), runs.rend(), [&](const Run& other) {
       return other.node != own.node && !other.timed_out;
     });
-    if (own.is_reference || partner == runs.rend() ||
-        std::max(own.took, partner->took) < least_measured_time)
-      continue;
+    if (own.is_reference || partner == runs.rend()) continue;
+    const bool is_short = std::max(own.took, partner->took) < least_measured_time;
+    if (is_short != (runs_ == Runs::short_ones)) continue;
     // A timeout gives only an upper bound.
     const std::int64_t ratio =
         scaled(partner->took.count(), own.timed_out ? 900 : 1000, own.took.count());

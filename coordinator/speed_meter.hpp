@@ -25,6 +25,10 @@ class SpeedMeter {
     std::uint32_t cores = 1;
   };
 
+  /// Runs below `least_measured_time` include much latency, so they compare only with each other.
+  enum class Runs : std::uint8_t { long_ones, short_ones };
+  explicit SpeedMeter(Runs runs = Runs::long_ones) : runs_(runs) {}
+
   /// A node that declares another speed starts again.
   void declare(core::NodeId node, std::uint32_t speed);
   /// `runs` belong to an accepted job, slowest first.
@@ -73,6 +77,7 @@ class SpeedMeter {
   void estimate(Node& node);
   void list(Node& node, std::uint32_t speed);
 
+  Runs runs_;
   std::vector<Node> nodes_;                        ///< by ID
   std::map<std::uint32_t, std::uint32_t> levels_;  ///< the number of nodes at each listed speed
   std::map<core::NodeId, core::Time> expiries_;    ///< of nodes below their declared speed

@@ -79,9 +79,9 @@ NEXA_STORED_BY_HAND(coordinator::Contracts) {
 
 NEXA_STORED(coordinator::SpeedMeter::Sample, partner, ratio_permille, cores, has_reference);
 NEXA_STORED(coordinator::SpeedMeter::Node, declared, measured, listed, samples);
-NEXA_STORED(coordinator::SpeedMeter, nodes_, levels_, expiries_, next_expiry_);
+NEXA_STORED(coordinator::SpeedMeter, runs_, nodes_, levels_, expiries_, next_expiry_);
 NEXA_STORED(coordinator::WidthLimit, cores, until, job);
-NEXA_STORED(coordinator::WidthMeter::Sample, cores, is_slow);
+NEXA_STORED(coordinator::WidthMeter::Sample, cores, is_slow, excess);
 NEXA_STORED(coordinator::WidthMeter, samples_, limits_, next_expiry_);
 NEXA_STORED(coordinator::SlowNodeFinder, blame_);
 NEXA_STORED(coordinator::ExpectedNodes, nodes_, held_, changed_);
@@ -96,8 +96,8 @@ NEXA_STORED_BY_HAND(coordinator::Coordinator::State) {
        spreads_work, commands, recorder, scratch_nodes_, scratch_domains_, scratch_wanted_,
        scratch_unrestricted_, restricted_in_vain_),
       engine, validator, jobs, hash, events, steps, nodes_, leaving_, next_to_submit_, unplaceable_,
-      engine_was_told_, assigned_, restrictions, meetings_, speeds, needs_, retriable_, next_review,
-      expected, widths, slow_nodes);
+      engine_was_told_, assigned_, restrictions, meetings_, speeds, short_speeds, needs_,
+      retriable_, next_review, expected, widths, slow_nodes);
   if (serializer.is_reading()) stored.declare_speeds();
   if (stored.delegated) serializer.field("delegated", *stored.delegated);
 }
@@ -118,7 +118,7 @@ NEXA_STORED(coordinator::PayCorrection, job, node, claimed, shown, amount);
 NEXA_STORED(coordinator::PayAccount, overpaid, unchecked, deducted, added, corrections);
 NEXA_STORED(coordinator::WorkEstimator::Sample, partner, speed_ppm, is_reference);
 NEXA_STORED(coordinator::WorkEstimator::Record, width, median_speed, top_speed, spread_ppm,
-            evidence, checks_requested, shown, elapsed, samples);
+            evidence, checks_requested, time_requested, shown, elapsed, samples);
 NEXA_STORED(coordinator::WorkEstimator, nodes_, accounts_, families_, witness_weights_, witnesses_);
 NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation, unverified);
 

@@ -6,23 +6,40 @@
 
 namespace nexa::coordinator {
 
+core::Duration WidthMeter::Run::excess() const {
+  const core::Duration longest = core::Duration::max() / 2;
+  return took - std::min(std::min(expected, longest) / 2 * 3, std::min(usual, longest) / 4 * 5);
+}
+
 bool WidthMeter::Run::is_slow() const {
-  return took - timing_noise > expected / 2 * 3 || (took - timing_noise) / 5 * 4 > usual;
+  return excess() > timing_noise;
 }
 
 void WidthMeter::add(const Run& run, core::Time now) {
   constexpr std::size_t most_samples = 8;
   constexpr core::Duration day = core::seconds(86'400);
   if (run.cores == 1) return;
-  const bool is_slow = run.is_slow();
   std::vector<Sample>& samples = samples_[run.node];
+  // Page's CUSUM test: noise cancels out, and a lack of cores does not.
+  core::Duration excess = run.excess();
+  const auto open = std::ranges::find_if(samples, [&](const Sample& sample) {
+    return sample.cores == run.cores && !sample.is_slow && sample.excess > core::Duration{};
+  });
+  if (open != samples.end()) {
+    excess += open->excess;
+    samples.erase(open);
+  }
+  const bool is_slow = excess > timing_noise;
   if (samples.size() == most_samples) samples.erase(samples.begin());
-  samples.push_back({run.cores, is_slow});
+  samples.push_back({run.cores, is_slow, excess});
+  if (!is_slow && excess > core::Duration{}) return;
   // Too few cores would slow down all wider jobs as well.
   std::int64_t slow = 0;
   std::int64_t fast = 0;
   for (const Sample& sample : samples) {
-    if (sample.cores >= run.cores) ++(sample.is_slow ? slow : fast);
+    if (sample.cores < run.cores) continue;
+    if (sample.is_slow) ++slow;
+    if (sample.excess <= core::Duration{} && !sample.is_slow) ++fast;
   }
   const WidthLimit* const limit = limit_of(run.node);
   if (slow < fast && limit != nullptr && limit->cores < run.cores) limits_.erase(run.node);

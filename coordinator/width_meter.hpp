@@ -30,9 +30,13 @@ class WidthMeter {
     core::Duration expected{};  ///< by the other replica, at the node's declared speed
     core::Duration usual = core::Duration::max();  ///< likewise, at its speed on narrower jobs
 
+    /// The time beyond which it is slow, if run times were exact. Negative if it has stayed below.
+    [[nodiscard]] core::Duration excess() const;
+    /// By more than `timing_noise`.
     [[nodiscard]] bool is_slow() const;
   };
 
+  /// Runs that are too short to be slow by themselves are added up until they are.
   void add(const Run& run, core::Time now);
   /// Ends the limits that are due, so that their nodes are measured again, and returns those.
   std::vector<core::NodeId> expire(core::Time now);
@@ -49,6 +53,7 @@ class WidthMeter {
   struct Sample {
     std::uint32_t cores = 0;
     bool is_slow = false;
+    core::Duration excess{};  ///< with that of the slow runs of this width just before it
   };
 
   std::map<core::NodeId, std::vector<Sample>> samples_;  ///< the latest

@@ -44,6 +44,13 @@ bool is_calibrated(const auto* record) {
          std::ranges::any_of(record->samples, [](const auto& one) { return one.is_reference; });
 }
 
+core::ShortList<OwnerCores, 8> owners_of(const Timing& replica) {
+  core::ShortList<OwnerCores, 8> owners;
+  if (replica.owners.empty()) owners.push_back({replica.owner, replica.cores});
+  for (const OwnerCores& share : replica.owners) owners.push_back(share);
+  return owners;
+}
+
 /// Samples of peers never displace those of reference nodes.
 template <class Sample>
 void add_speed_sample(std::vector<Sample>& samples, const Sample& sample) {
@@ -133,7 +140,9 @@ core::Duration WorkEstimator::agreed_work_of(std::span<const Timing> replicas) c
     const bool is_steady = record != nullptr &&
                            (std::ssize(record->samples) > speed_quorum || is_calibrated(record)) &&
                            3 * weight_of(replica) >= heaviest;
-    work = std::min(work, is_steady ? claim_of(replica) : bound_by(replica));
+    // Of several nodes, one is often slower than usual, and all are seldom faster.
+    const bool is_believed = is_steady || replica.is_on_several_nodes();
+    work = std::min(work, is_believed ? claim_of(replica) : bound_by(replica));
   }
   return work;
 }
@@ -147,12 +156,22 @@ core::Duration WorkEstimator::unchecked_work_of(const Timing& replica) const {
 core::Duration WorkEstimator::pay_unchecked(const Timing& replica) {
   const core::Duration work = unchecked_work_of(replica);
   if (replica.is_reference) return work;
-  PayAccount& account = accounts_[replica.owner];
-  const core::Duration settled = std::clamp(account.overpaid / replica.cores, -work / 2, work / 2);
-  account.overpaid -= settled * replica.cores;
-  add_to(settled < core::Duration{} ? account.added : account.deducted,
-         times(std::chrono::abs(settled), replica.cores, 1));
-  add_to(account.unchecked, times(work, replica.cores, 1));
+  // The owners of a replica are paid alike per core, so it settles the median of what they owe.
+  const auto owners = owners_of(replica);
+  core::ShortList<core::Duration, 8> owed;
+  for (const OwnerCores& share : owners)
+    owed.push_back(accounts_[share.owner].overpaid / share.cores);
+  std::sort(owed.begin(), owed.end());
+  const core::Duration median =
+      std::clamp(core::Duration{}, owed[(owed.size() - 1) / 2], owed[owed.size() / 2]);
+  const core::Duration settled = std::clamp(median, -work / 2, work / 2);
+  for (const OwnerCores& share : owners) {
+    PayAccount& account = accounts_[share.owner];
+    add_to(account.overpaid, times(-settled, share.cores, 1));
+    add_to(settled < core::Duration{} ? account.added : account.deducted,
+           times(std::chrono::abs(settled), share.cores, 1));
+    add_to(account.unchecked, times(work, share.cores, 1));
+  }
   return work - settled;
 }
 
@@ -166,9 +185,15 @@ bool WorkEstimator::requests_measurement(std::span<const Timing> replicas) {
     const Record& record = record_of(replica);
     const bool has_shown_its_cores =
         3 * std::int64_t{record.median_speed} > 2 * speed_ppm(replica.node).value_or(0);
-    if (has_shown_its_cores || record.checks_requested >= speed_quorum) return false;
+    const bool has_had_its_checks = record.checks_requested >= speed_quorum &&
+                                    record.time_requested >= speed_quorum * least_measured_time;
+    if (has_shown_its_cores || has_had_its_checks) return false;
   }
-  for (const Timing& replica : replicas) ++record_of(replica).checks_requested;
+  for (const Timing& replica : replicas) {
+    Record& record = record_of(replica);
+    ++record.checks_requested;
+    record.time_requested += replica.elapsed;
+  }
   return true;
 }
 
@@ -200,7 +225,9 @@ void WorkEstimator::compare(std::uint64_t family, std::span<const Timing> replic
     if (knows_better) witness.weight = 1 + witness.weight / 4;
     if (own.check_ppm < whole_ppm) {
       // A check can be delayed without risk, for example for an accomplice.
-      const bool is_late = !witness.replica->is_reference && witness.work > agreed * 3 / 2;
+      const bool is_late =
+          !witness.replica->is_reference &&
+          (witness.replica->is_on_several_nodes() || witness.work > agreed * 3 / 2);
       note_drawn(own, {witness.replica, is_late ? agreed : std::max(agreed, witness.work),
                        witness.weight});
     }
@@ -226,12 +253,16 @@ void WorkEstimator::note_drawn(const Timing& own, const Witness& witness) {
     fade_in(record.shown, witness.work);
     fade_in(record.elapsed, own.elapsed);
   }
+  for (const OwnerCores& share : owners_of(own)) correct(share, own, claim, witness);
+}
 
-  const auto found = accounts_.find(own.owner);
+void WorkEstimator::correct(const OwnerCores& share, const Timing& own, core::Duration claim,
+                            const Witness& witness) {
+  const auto found = accounts_.find(share.owner);
   if (found == accounts_.end()) return;
   PayAccount& account = found->second;
   const core::Duration error =
-      times(claim - witness.work, own.cores * witness.weight * witnesses_, witness_weights_);
+      times(claim - witness.work, share.cores * witness.weight * witnesses_, witness_weights_);
   const core::Duration amount = std::clamp(times(error, whole_ppm - own.check_ppm, own.check_ppm),
                                            -account.unchecked, account.unchecked);
   add_to(account.overpaid, amount);

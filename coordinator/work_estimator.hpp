@@ -49,7 +49,8 @@ class WorkEstimator final : public WorkModel {
   [[nodiscard]] std::optional<std::int64_t> speed_ppm(core::NodeId node) const override;
 
   /// Whether a job needs a check, because none of its nodes has been seen to run so many cores at
-  /// about its usual speed. They may have fewer than they declare. True only a few times per node.
+  /// about its usual speed. They may have fewer than they declare. True only a few times per node,
+  /// or for a few seconds of short jobs.
   bool requests_measurement(std::span<const Timing> replicas);
   /// Null if no result of the owner went unchecked.
   [[nodiscard]] const PayAccount* account_of(core::OwnerId owner) const;
@@ -72,6 +73,7 @@ class WorkEstimator final : public WorkModel {
     std::uint32_t spread_ppm = 0;  ///< the mean distance of its claims from those of steady nodes
     std::uint32_t evidence = 0;    ///< the weight of the comparisons behind that
     std::uint32_t checks_requested = 0;
+    core::Duration time_requested{};  ///< that the replicas of those checks took
     // Fading, weighted sums over the results that were drawn for a check.
     core::Duration shown{};
     core::Duration elapsed{};
@@ -89,6 +91,8 @@ class WorkEstimator final : public WorkModel {
   [[nodiscard]] std::int64_t weight_of(const Timing& replica) const;
   [[nodiscard]] Witness witness_for(const Timing& own, std::span<const Timing> replicas) const;
   void note_drawn(const Timing& own, const Witness& witness);
+  void correct(const OwnerCores& share, const Timing& own, core::Duration claim,
+               const Witness& witness);
   void note_spread(const Timing& own, const Witness& witness);
   void note_speed(const Timing& own, const Witness& witness);
 

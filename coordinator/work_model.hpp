@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 
+#include "coordinator/replica_use.hpp"
 #include "core/ids.hpp"
 #include "core/time.hpp"
 
@@ -27,7 +28,8 @@ struct Timing {
   std::uint32_t cores = 1;
   std::uint32_t check_ppm = 1'000'000;  ///< the probability with which its result was compared
   core::JobId job{};
-  std::int64_t slowest_speed_ppm = 0;  ///< see `ReplicaUse`
+  std::int64_t slowest_speed_ppm = 0;    ///< see `ReplicaUse`
+  std::span<const OwnerCores> owners{};  ///< likewise
 
   [[nodiscard]] bool is_on_several_nodes() const { return slowest_speed_ppm != 0; }
   [[nodiscard]] std::int64_t declared_speed() const { return std::int64_t{speed_permille} * 1000; }

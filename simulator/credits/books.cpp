@@ -252,8 +252,23 @@ std::vector<ledger::Partner> Books::partners_in(
   return coordinator::partners_of(parts);
 }
 
+std::vector<coordinator::OwnerCores> Books::cores_by_owner(
+    const coordinator::ReplicaUse& use, std::span<const ledger::Partner> partners) const {
+  const std::int64_t cores = use.usage.core_time / std::max(use.usage.elapsed, core::Duration{1});
+  std::int64_t rest = cores;
+  std::vector<coordinator::OwnerCores> owners;
+  const auto add = [&](core::OwnerId owner, std::int64_t share) {
+    owners.push_back({owner, static_cast<std::uint32_t>(std::max<std::int64_t>(share, 1))});
+    rest -= share;
+  };
+  for (const ledger::Partner& partner : partners)
+    add(nodes_[partner.node.value].owner, cores * partner.slots / partner.all_slots);
+  add(use.owner, rest);
+  return owners;
+}
+
 bool Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
-                          const coordinator::ReplicaUse& use, Effort effort, core::Time now) {
+                          coordinator::ReplicaUse use, Effort effort, core::Time now) {
   const bool computed = effort.computed;
   const auto note_work = [&](core::NodeId node, core::Duration core_time) {
     const core::NodeId number = nodes_[node.value].machine;
@@ -263,6 +278,7 @@ bool Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId
   };
   core::Duration rest = effort.core_time;
   if (const auto entry = partners_.extract({job, replica})) {
+    use.owners.emplace() = cores_by_owner(use, entry.mapped());
     for (const ledger::Partner& partner : entry.mapped()) {
       const core::Duration share = effort.core_time / partner.all_slots * partner.slots;
       note_work(partner.node, share);

@@ -86,7 +86,7 @@ class Books {
   };
   /// A replica has left its nodes. Returns what `Paymaster::replica_ended` does.
   bool replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
-                     const coordinator::ReplicaUse& use, Effort effort, core::Time now);
+                     coordinator::ReplicaUse use, Effort effort, core::Time now);
   /// What verdicts have awarded to a replica, if results are recorded. It is then forgotten.
   core::Credits take_reward(core::JobId job, core::ReplicaId replica);
   /// A result of the node was compared with another.
@@ -168,6 +168,8 @@ class Books {
   [[nodiscard]] ledger::Amount free_stake(core::NodeId node) const;
   /// Slashed of the node's stake so far.
   [[nodiscard]] ledger::Amount lost_stake(core::NodeId node) const;
+  [[nodiscard]] std::vector<coordinator::OwnerCores> cores_by_owner(
+      const coordinator::ReplicaUse& use, std::span<const ledger::Partner> partners) const;
   [[nodiscard]] std::vector<ledger::Partner> partners_in(
       std::span<const scheduler::NodeShare> shares) const;
   void pay_provider(const ledger::Payment& payment);

@@ -1,6 +1,7 @@
 // What a validated simulation does where somebody pays: usage, stakes, and providers who reckon.
 
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 #include "core/assert.hpp"
@@ -74,19 +75,18 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
     slowest_ppm = std::min(slowest_ppm, measured.value_or(std::int64_t{declared} * 1000));
   }
   const core::Request request = workload_.request_of(job);
-  const coordinator::ReplicaUse use{
-      .tier = run.tier,
-      .usage = coordinator::usage_of(request, run.cores_held, elapsed),
-      .ending = run.ended,
-      .work = coordinator::work_of(request, elapsed, speed_permille),
-      .held = now - run.start,
-      .owner = identity.owner,
-      .speed_permille = speed_permille,
-      .price_ppm = run.price_ppm,
-      .slowest_speed_ppm = slowest_ppm};
+  coordinator::ReplicaUse use{.tier = run.tier,
+                              .usage = coordinator::usage_of(request, run.cores_held, elapsed),
+                              .ending = run.ended,
+                              .work = coordinator::work_of(request, elapsed, speed_permille),
+                              .held = now - run.start,
+                              .owner = identity.owner,
+                              .speed_permille = speed_permille,
+                              .price_ppm = run.price_ppm,
+                              .slowest_speed_ppm = slowest_ppm};
   const core::Duration busy = std::max(use.held - run.idled, core::Duration::zero());
   const Books::Effort effort{coordinator::time_of_cores(busy, run.cores_held), run.computed};
-  if (books_->replica_ended(run.job, run.replica, node, use, effort, now)) {
+  if (books_->replica_ended(run.job, run.replica, node, std::move(use), effort, now)) {
     tell(validator::AuditRequested{run.job}, now);
   }
 }

@@ -78,6 +78,24 @@ class Economy(common.CommandTest):
                                 economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
             self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, attacker)
 
+    def test_false_cores_do_not_pay_with_jobs_of_seconds(self):
+        jobs = {"jobs": 40000, "load": 0.15, "min_run_time": "1s", "max_run_time": "3s",
+                "mix": [{"share": 1}, {"share": 1, "cores": 4}]}
+        for speed in (1, 1.3):
+            run = self.simulate([volunteers("home", 100, 2, speed=speed), volunteers("lab", 60, 8)],
+                                jobs, credits={}, attacker={"cores": 2},
+                                economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
+            self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, speed)
+
+    def test_uneven_nodes_do_not_raise_the_pay_of_replicas_on_several_nodes(self):
+        uneven = {"behaviours": [{"kind": "straggler", "rate": 0.3, "slowdown": 2}]}
+        self.simulate([volunteers("home", 40, 4), volunteers("lab", 40, 4, **uneven),
+                       volunteers("old", 20, 4, speed=0.5)],
+                      {"jobs": 12000, "load": 0.1, "limit": 8,
+                       "mix": [{"share": 4}, {"share": 1, "slots": 8}]},
+                      trusted_cores=1, credits={"fee": 0}, outputs={"hdf5": "run.h5"})
+        self.assertAlmostEqual(sum(self.pay_per_work()) / 2, 1, delta=0.06)
+
     def test_false_cores_bring_no_more_work_on_a_busy_or_young_mesh(self):
         unlike = [volunteers(f"home{cores}", 50, cores) for cores in (1, 2, 8)]
         for jobs in ({"jobs": 20000, "load": 0.6}, {"jobs": 8000, "load": 0.3}):

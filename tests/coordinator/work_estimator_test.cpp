@@ -156,6 +156,38 @@ TEST(WidthMeter, ALowDeclaredSpeedDoesNotHideMissingCores) {
   EXPECT_EQ(meter.limit_of(core::NodeId{2}), nullptr);
 }
 
+TEST(WidthMeter, ShortRunsAddUpAndTheirNoiseDoesNot) {
+  WidthMeter meter;
+  const auto run = [&](std::uint32_t number, std::int64_t took_ms) {
+    const core::NodeId node{number};
+    meter.add({core::JobId{1}, node, 4, core::Duration{1000 * took_ms}, seconds(1), seconds(1)},
+              {});
+    return meter.limit_of(node) != nullptr;
+  };
+  EXPECT_FALSE(run(1, 2000));
+  EXPECT_FALSE(run(1, 2000));
+  EXPECT_TRUE(run(1, 2000));
+  std::mt19937 draw{1};
+  for (int job = 0; job < 10'000; ++job)
+    ASSERT_FALSE(run(2, 500 + static_cast<std::int64_t>(draw() % 1000))) << job;
+}
+
+TEST(WorkEstimator, TheOwnersOfASlowReplicaShareItsCorrection) {
+  WorkEstimator estimator;
+  const std::array<OwnerCores, 2> owners{{{core::OwnerId{1}, 2}, {core::OwnerId{2}, 6}}};
+  Timing wide = on(1, 1000, 8);
+  wide.slowest_speed_ppm = unit_speed;
+  wide.owners = owners;
+  EXPECT_EQ(estimator.pay_unchecked(wide), seconds(1000));
+  wide.elapsed = seconds(150);
+  wide.check_ppm = 500'000;
+  estimator.compare(1, std::array{wide, on(0, 100, 8)});
+  EXPECT_EQ(estimator.account_of(core::OwnerId{1})->overpaid, seconds(2 * 50));
+  EXPECT_EQ(estimator.account_of(core::OwnerId{2})->overpaid, seconds(6 * 50));
+  EXPECT_EQ(estimator.pay_unchecked(wide), seconds(100));
+  EXPECT_EQ(estimator.account_of(core::OwnerId{2})->overpaid, seconds(0));
+}
+
 TEST(WidthMeter, LimitsANodeWhileHalfOfItsWideJobsAreSlow) {
   WidthMeter meter;
   const core::NodeId node{1};
