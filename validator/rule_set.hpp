@@ -84,6 +84,8 @@ class RuleFeatures {
   [[nodiscard]] constexpr bool repeats_class_differences() const {
     return set_ >= RuleSet::measured;
   }
+  /// A result becomes final after some time, even if its node returns no further ones.
+  [[nodiscard]] constexpr bool finalizes_by_time() const { return set_ >= RuleSet::measured; }
 
  private:
   RuleSet set_;

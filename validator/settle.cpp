@@ -247,7 +247,8 @@ void ValidatorState::reward(JobSlot slot, std::uint32_t domains) {
     }
     for_each_machine(replica, [this, slot, i](MachineRecord& machine, NodeSlot) {
       const std::size_t most = machine.suspicion.suspect ? SIZE_MAX : config.vest_results + 1ULL;
-      machine.window.push({slot, static_cast<std::uint32_t>(i)}, most);
+      const core::Time since = config.features().finalizes_by_time() ? now : core::never;
+      machine.window.push({slot, static_cast<std::uint32_t>(i), since}, most);
       ++jobs.hold(slot).pins;
       shorten_window(machine);
     });
@@ -263,7 +264,23 @@ void ValidatorState::shorten_window(MachineRecord& machine) {
   }
 }
 
+void ValidatorState::expire_windows() {
+  if (now < next_finality || !config.features().finalizes_by_time()) return;
+  // A pass visits all nodes, so results may stay a little longer.
+  next_finality = now + std::max(config.longest_revision / 32, core::seconds(1));
+  for (NodeSlot node = 0; node < nodes.nodes().size(); ++node) {
+    VestingWindow& window = nodes.machine_of(node).window;
+    if (window.size() != 0 && window.oldest().since == core::never) window.start_times(now);
+    while (window.size() != 0 && window.oldest().since <= now - config.longest_revision) {
+      const VestEntry oldest = window.pop();
+      vest(oldest.job, oldest.replica);
+      unpin(oldest.job);
+    }
+  }
+}
+
 void ValidatorState::follow_config() {
+  next_finality = {};
   nodes.follow_config();
   for (NodeSlot node = 0; node < nodes.nodes().size(); ++node) {
     shorten_window(nodes.machine_of(node));

@@ -187,6 +187,8 @@ struct ValidatorState {
   void reward(JobSlot slot, std::uint32_t domains);
   /// Vests what is more than a window holds.
   void shorten_window(MachineRecord& machine);
+  /// Vests what has been in a window for `longest_revision`, also that of a suspect.
+  void expire_windows();
   /// The parameters have changed.
   void follow_config();
   void diagnose(const JobRecord& job, std::size_t rerun);
@@ -330,6 +332,7 @@ struct ValidatorState {
   std::vector<ReplicaVerdict> verdict_scratch;
   std::vector<std::uint32_t> machine_scratch;
   core::Time now{};
+  core::Time next_finality{};  ///< when `expire_windows` next has work
   std::size_t undecided = 0;
   std::uint64_t suspect_tokens = 0;   ///< millionths of a job that may use suspected classes
   std::uint64_t newcomer_tokens = 0;  ///< millionths of a job that is open to newcomers

@@ -109,7 +109,7 @@ NEXA_STORED(validator::Earned, job_class, checked);
 NEXA_STORED(validator::Run, length, level, total);
 NEXA_STORED(validator::Strike, kind, job, replica, against, time, at_result);
 NEXA_STORED(validator::LeanTest, count_, sum_, squares_, leans_, lately_, oldest_);
-NEXA_STORED(validator::VestEntry, job, replica);
+NEXA_STORED(validator::VestEntry, job, replica, since);
 NEXA_STORED(validator::ActiveEntry, job, replica);
 
 NEXA_STORED_BY_HAND(validator::VestingWindow) {
@@ -167,7 +167,7 @@ NEXA_STORED_BY_HAND(validator::ValidatorState) {
                       machine_scratch, losers, pairing, rounding, differences, spot_checks),
                      lottery, nodes, jobs, families, dirty, deadlines, host_classes, now, undecided,
                      suspect_tokens, newcomer_tokens, mean_value, values_seen, epochs_to_end,
-                     seed_is_committed, is_reloaded, classes);
+                     seed_is_committed, is_reloaded, classes, next_finality);
   for (validator::NodeSlot slot = 0; serializer.is_reading() && slot < stored.nodes.nodes().size();
        ++slot) {
     stored.classes.add(stored.nodes.node(slot).host_class, slot);

@@ -52,6 +52,7 @@ std::span<const Decision> Validator::decide(core::Time now) {
   }
   if (std::exchange(state.is_reloaded, false)) state.follow_config();
   state.nodes.release_until(state.now);
+  state.expire_windows();
   state.expire_deadlines();
   std::vector<JobSlot>& batch = state.batch;
   while (!state.dirty.empty()) {

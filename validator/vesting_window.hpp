@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -11,7 +12,8 @@ namespace nexa::validator {
 /// One result in a vesting window.
 struct VestEntry {
   JobSlot job = no_slot;
-  std::uint32_t replica = 0;  ///< index
+  std::uint32_t replica = 0;       ///< index
+  core::Time since = core::never;  ///< not recorded under the earlier rule sets
 };
 
 /// The last so many unconfirmed results of a machine, oldest first: a ring, so that a window that
@@ -29,6 +31,11 @@ class VestingWindow {
     head_ = place_of(1);
     --size_;
     return entry;
+  }
+  [[nodiscard]] const VestEntry& oldest() const { return ring_[head_]; }
+  /// Starts the time of the entries that have none.
+  void start_times(core::Time now) {
+    for (VestEntry& entry : ring_) entry.since = std::min(entry.since, now);
   }
   /// In the order in which they came.
   [[nodiscard]] std::vector<VestEntry> entries() const;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
 #include "core/credits.hpp"
@@ -34,6 +35,11 @@ struct CreditRules {
   std::uint32_t highest_price = basis_points;
 
   friend bool operator==(const CreditRules&, const CreditRules&) = default;
+
+  /// For how long a verdict can be revised: until its rewards have vested in any case.
+  [[nodiscard]] core::Duration longest_revision() const {
+    return std::max(longest_vesting, dispute_window);
+  }
 };
 
 }  // namespace nexa::ledger

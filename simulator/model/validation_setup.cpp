@@ -21,6 +21,7 @@ ValidationSetup without_absent_defences(ValidationSetup setup) {
       setup.credits->economy->probation_jobs = 0;
     }
   }
+  if (setup.credits) config.longest_revision = setup.credits->longest_revision();
   if (!defences.audit_floor) config.audit_min_ppm = 1;  // the least that a validator takes
   if (!defences.backtracking) config.vest_results = 0;
   if (!defences.dispute_bond && setup.credits) setup.credits->bond = {};
