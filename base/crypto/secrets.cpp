@@ -1,5 +1,6 @@
 #include "base/crypto/secrets.hpp"
 #include "base/os/posix_file.hpp"
+#include "base/text/base64.hpp"
 
 #include <fcntl.h>
 #include <sodium.h>
@@ -7,6 +8,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -59,6 +61,27 @@ core::Result<void> write_private_file(const std::string& path, std::string_view 
   const int reason = errno;
   ::unlink(partial.c_str());
   return system_error("write", path, reason);
+}
+
+std::string seal(const core::Digest& key, std::string_view text) {
+  std::vector<std::uint8_t> box(crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES +
+                                text.size());
+  std::copy_n(random_digest().bytes.begin(), crypto_secretbox_NONCEBYTES, box.begin());
+  ::crypto_secretbox_easy(box.data() + crypto_secretbox_NONCEBYTES, core::bytes_of(text).data(),
+                          text.size(), box.data(), key.bytes.data());
+  return to_base64(box);
+}
+
+std::optional<std::string> unseal(const core::Digest& key, std::string_view sealed) {
+  constexpr std::size_t overhead = crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES;
+  const auto box = from_base64(sealed);
+  if (!box || box->size() <= overhead) return std::nullopt;
+  std::vector<std::uint8_t> text(box->size() - overhead);
+  if (::crypto_secretbox_open_easy(text.data(), box->data() + crypto_secretbox_NONCEBYTES,
+                                   box->size() - crypto_secretbox_NONCEBYTES, box->data(),
+                                   key.bytes.data()) != 0)
+    return std::nullopt;
+  return std::string(text.begin(), text.end());
 }
 
 }  // namespace nexa::base

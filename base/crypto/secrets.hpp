@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,6 +27,11 @@ validator::LogKey job_log_key(std::span<const std::uint8_t, 32> master, std::uin
 
 /// 32 bytes from the system's random number generator.
 core::Digest random_digest();
+
+/// Encrypts and authenticates a text with libsodium's secretbox. The result is base64.
+std::string seal(const core::Digest& key, std::string_view text);
+/// Nothing for another key, or for anything that `seal` has not written.
+std::optional<std::string> unseal(const core::Digest& key, std::string_view sealed);
 
 /// Replaces a file atomically with one that only its owner can read. Errors: `io`, `not_found`.
 core::Result<void> write_private_file(const std::string& path, std::string_view bytes);

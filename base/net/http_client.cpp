@@ -120,6 +120,7 @@ struct HttpClient::State {
   const HttpExchange* request = nullptr;
   HttpReply reply{};
   std::uint64_t sent = 0;
+  bool was_sent = false;
 
   template <class Value>
   bool set(CURLoption name, Value value) {
@@ -288,6 +289,10 @@ HttpClient::~HttpClient() {
   if (state_->multi != nullptr) state_->curl.multi_cleanup(state_->multi);
 }
 
+bool HttpClient::was_sent() const {
+  return state_->was_sent;
+}
+
 Result<HttpReply> HttpClient::send(const HttpExchange& request,
                                    const std::function<bool()>& goes_on) {
   State& state = *state_;
@@ -309,6 +314,7 @@ Result<HttpReply> HttpClient::send(const HttpExchange& request,
     state.prefer_next_server();
     code = goes_on && !goes_on() ? CURLE_ABORTED_BY_CALLBACK : state.exchange(headers, goes_on);
   }
+  state.was_sent = !state.was_not_sent(code);
   state.set(CURLOPT_HTTPHEADER, static_cast<curl_slist*>(nullptr));
   state.curl.free_list(headers);
   state.request = nullptr;

@@ -73,6 +73,8 @@ class HttpClient {
   /// `goes_on` is asked ten times a second. Errors: `conflict` if it or the sink returns false;
   /// `refused` for an untrusted certificate; `unreachable`.
   core::Result<HttpReply> send(const HttpExchange& request, const std::function<bool()>& goes_on);
+  /// False if the last request has certainly reached no server.
+  [[nodiscard]] bool was_sent() const;
 
  private:
   struct State;

@@ -11,6 +11,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
+#include <ctime>
 #include <utility>
 
 #include "base/crypto/secrets.hpp"
@@ -119,8 +120,11 @@ Result<TlsIdentity> load_tls_identity(const std::string& certificate_file,
   if (::X509_check_private_key(certificate.get(), key.get()) != 1) {
     return invalid(key_file, "the key does not belong to '" + certificate_file + '\'');
   }
+  std::tm end{};
+  const bool has_end = ::ASN1_TIME_to_tm(::X509_get0_notAfter(certificate.get()), &end) == 1;
   return TlsIdentity{std::move(*certificates), std::move(*key_text),
-                     fingerprint_of(certificate.get())};
+                     fingerprint_of(certificate.get()),
+                     has_end ? core::at_seconds(::timegm(&end)) : core::never};
 }
 
 Result<void> create_tls_identity(const std::string& certificate_file, const std::string& key_file,

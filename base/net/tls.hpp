@@ -9,6 +9,7 @@
 
 #include "base/os/posix_file.hpp"
 #include "core/result.hpp"
+#include "core/time.hpp"
 
 namespace nexa::base {
 
@@ -18,6 +19,7 @@ struct TlsIdentity {
   std::string key;
   std::string
       fingerprint;  ///< `sha256//BASE64` of the public key, as curl's --pinnedpubkey takes it
+  core::Time expires = core::never;  ///< the first certificate
 };
 
 /// Errors: those of reading; `invalid_argument` for files that are not PEM or do not match.
