@@ -38,6 +38,10 @@ void Coordinator::attach(scheduler::Recorder* recorder) {
   state_->recorder = recorder;
 }
 
+const scheduler::PolicySet& Coordinator::policies() const {
+  return state_->delegated ? state_->delegated->policies() : state_->engine.policies();
+}
+
 void Coordinator::reload(std::string_view policies, core::Time now) {
   state_->reload(policies, now);
 }

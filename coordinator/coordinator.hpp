@@ -137,6 +137,7 @@ class Coordinator {
   [[nodiscard]] std::uint32_t speed_permille(core::NodeId node) const;
   /// Null unless wide jobs prefer other nodes.
   [[nodiscard]] const WidthLimit* width_limit(core::NodeId node) const;
+  [[nodiscard]] const scheduler::PolicySet& policies() const;
   /// Decides by other policies from now on, see `PolicyReloaded`.
   void reload(std::string_view policies, core::Time now);
   /// Validates by other parameters from now on, see `Validator::reload`.

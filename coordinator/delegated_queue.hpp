@@ -33,6 +33,8 @@ class DelegatedQueue {
   explicit DelegatedQueue(scheduler::PolicySet policies)
       : policies_(std::move(policies)), preference_(scheduler::preference_of(policies_)) {}
 
+  [[nodiscard]] const scheduler::PolicySet& policies() const { return policies_; }
+
   void apply(const scheduler::JobSubmitted& fact, core::Time now);
   void apply(const scheduler::JobCancelled& fact, core::Time now);
   void apply(const scheduler::ReplicaEnded& fact, core::Time now);

@@ -208,6 +208,7 @@ class Service {
                            {options_.database, options_.rebuild_database});
     if (!api) return api.error();
     api_ = std::move(*api);
+    api_->billing = &*billing_;
     for (const HttpOptions& http :
          {link_options(events().cluster().setup(), options_.http), options_.http}) {
       if (http.listen.empty()) continue;
@@ -224,11 +225,6 @@ class Service {
   }
 
   void greet() {
-    if (events().clock_was_behind() > core::Duration{}) {
-      spdlog::warn(
-          "the clock is {} s behind the last recorded event; continuing from that event's time",
-          events().clock_was_behind() / core::seconds(1));
-    }
     spdlog::info("cluster {}: {} nodes, {} jobs, state {}, socket {}",
                  events().cluster().setup().name, events().cluster().nodes().size(),
                  events().cluster().job_ids().count(), options_.state, options_.socket);
@@ -294,6 +290,7 @@ class Service {
   }
 
   Result<void> loop(base::Poller& poller) {
+    events().watch().begin_serving();
     screener_->advance();
     while (!api_->is_asked_to_stop()) {
       stager_->advance();
@@ -307,10 +304,11 @@ class Service {
         shorten(next);
       }
       for (const auto& gateway : gateways_) shorten(gateway->until_next_event());
-      const auto check_lease = [this] {
+      const auto before_handlers = [this] {
         if (lease_) lease_->check();
+        events().watch().look();
       };
-      if (auto waited = poller.wait(timeout, check_lease); !waited) return waited;
+      if (auto waited = poller.wait(timeout, before_handlers); !waited) return waited;
       retention_->advance();
       billing_->advance();
       watcher_->advance();

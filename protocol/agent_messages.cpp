@@ -56,6 +56,8 @@ void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat) {
   if (json.has("host_class", !heartbeat.host_class.empty()))
     json.field("host_class", heartbeat.host_class);
   if (json.has("unpacks", heartbeat.unpacks)) json.field("unpacks", heartbeat.unpacks);
+  if (json.has("process", !heartbeat.process.empty())) json.field("process", heartbeat.process);
+  json.require(heartbeat.process.size() <= 64, "process", "at most 64 characters");
   if (json.has("rest", heartbeat.rest != Rest::unknown)) {
     // A later agent may know further reasons.
     std::string name(rest_names.at(static_cast<std::size_t>(heartbeat.rest)));

@@ -63,6 +63,7 @@ struct Heartbeat {
   std::string host_class;  ///< empty: unchanged
   bool unpacks = false;    ///< the agent supports packed directories
   Rest rest = Rest::unknown;
+  std::string process{};  ///< drawn at the agent's start; empty up to release 0.3.0
 };
 
 /// The end of an upload.

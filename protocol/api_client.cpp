@@ -17,6 +17,7 @@
 #include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
 #include "protocol/credentials.hpp"
+#include "protocol/retry.hpp"
 
 namespace nexa::protocol {
 namespace {
@@ -97,12 +98,16 @@ Result<std::unique_ptr<ApiClient>> ApiClient::create(const ApiServer& server, Au
   if (const auto valid = pin.empty() ? Result<void>() : base::check_fingerprint(pin); !valid) {
     return valid.error();
   }
+  // An agent repeats its calls itself.
+  const bool has_standby = url->size() > 1 && !authorize;
   auto http = base::HttpClient::create(std::move(*url), pin);
   if (!http) return http.error();
   if (!authorize) {
     authorize = [token = server.token](std::string_view, const Json&) { return "Bearer " + token; };
   }
-  return std::unique_ptr<ApiClient>(new ApiClient(std::move(*http), std::move(authorize)));
+  std::unique_ptr<ApiClient> client(new ApiClient(std::move(*http), std::move(authorize)));
+  client->has_standby_ = has_standby;
+  return client;
 }
 
 core::Error ApiClient::error_in(const Json& problem) {
@@ -129,6 +134,7 @@ Result<Json> ApiClient::request(std::string_view name, const Json& with,
   }
   address_request(*route, with, exchange);
   exchange.headers.push_back("Authorization: " + authorize_(name, with));
+  if (!key_.empty()) exchange.headers.push_back("Idempotency-Key: " + key_);
   for (int waits = 0;; ++waits) {
     auto reply = http_->send(exchange, tick_);
     if (!reply) return reply.error();
@@ -196,6 +202,7 @@ Result<Json> ApiClient::follow_stream(std::string_view name, const Json& with,
   const auto done = request(name, with, std::move(exchange));
   if (last) return std::move(*last);
   if (!done) return done.error();
+  status_ = 0;
   return make_error(ErrorCode::unreachable, "nexad closed the connection before responding");
 }
 
@@ -224,6 +231,31 @@ Result<Json> ApiClient::all_pages(const Route& route, Json with) {
 Result<Answer> ApiClient::call(std::string_view name, Json with, const base::FileDescriptor& file,
                                const std::function<void(const Json&)>& on_event) {
   const Route* const route = route_of_call(name);
+  Retry retry(name, knows_keys_);
+  const bool only_reads =
+      route != nullptr && (route->method == "GET" || route->reply == Route::Reply::stream);
+  const bool may_repeat = !retry.key().empty() || (has_standby_ && only_reads);
+  while (true) {
+    const auto begun = std::chrono::steady_clock::now();
+    key_ = retry.key();
+    auto answer = attempt(route, name, with, file, on_event);
+    key_.clear();
+    if (answer && name == "hello")
+      knows_keys_ = answer->result.value("idempotency_keys", Json()) == true;
+    if (answer || !may_repeat || answer.error().code != ErrorCode::unreachable) return answer;
+    // 502 and 504 are a proxy's words for a server that is down.
+    const bool is_lost = status_ == 0 || status_ == 502 || status_ == 504;
+    if (!is_lost && !Retry::is_in_progress(answer.error(), pointer_)) return answer;
+    // The attempt has waited for a standby already.
+    if (!http_->was_sent() && std::chrono::steady_clock::now() - begun > base::longest_takeover)
+      return retry.has_waited() ? retry.given_up(answer.error()) : answer.error();
+    if (!retry.waits(tick_)) return retry.given_up(answer.error());
+  }
+}
+
+Result<Answer> ApiClient::attempt(const Route* route, std::string_view name, Json with,
+                                  const base::FileDescriptor& file,
+                                  const std::function<void(const Json&)>& on_event) {
   Answer answer;
   Result<Json> result = Json();
   if (route == nullptr || file.is_open()) {

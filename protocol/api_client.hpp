@@ -41,7 +41,8 @@ class ApiClient {
   /// While this returns false, calls end with `conflict`.
   void set_tick(std::function<bool()> tick) { tick_ = std::move(tick); }
 
-  /// As over the Unix socket: lists are complete, and `file` is uploaded whole.
+  /// As over the Unix socket: lists are complete, and `file` is uploaded whole. After `hello`, a
+  /// call that changes something is repeated if its response is lost. With a standby, any call is.
   core::Result<Answer> call(std::string_view name, Json with, const base::FileDescriptor& file = {},
                             const std::function<void(const Json&)>& on_event = {});
   /// One request, with the body, sink and headers of `exchange`. It waits while nexad is busy.
@@ -59,6 +60,9 @@ class ApiClient {
  private:
   ApiClient(std::unique_ptr<base::HttpClient> http, Authorize authorize)
       : http_(std::move(http)), authorize_(std::move(authorize)) {}
+  core::Result<Answer> attempt(const Route* route, std::string_view name, Json with,
+                               const base::FileDescriptor& file,
+                               const std::function<void(const Json&)>& on_event);
   core::Result<Json> follow_stream(std::string_view name, const Json& with,
                                    const std::function<void(const Json&)>& on_event);
   core::Result<Json> all_pages(const Route& route, Json with);
@@ -69,6 +73,9 @@ class ApiClient {
   std::function<bool()> tick_;
   std::string pointer_;
   long status_ = 0;
+  bool has_standby_ = false;
+  bool knows_keys_ = false;  ///< nexad does
+  std::string key_;          ///< of the current call
 };
 
 }  // namespace nexa::protocol

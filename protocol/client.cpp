@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <utility>
 #include "base/crypto/sack.hpp"
+#include "protocol/retry.hpp"
 
 namespace nexa::protocol {
 namespace {
@@ -42,7 +43,11 @@ core::Error connection_lost() {
 Result<Client> Client::connect(const std::string& path) {
   const auto remote = find_remote_nexad(path);
   if (!remote) return remote.error();
-  if (*remote) return connect_remotely(**remote);
+  if (*remote) {
+    auto client = connect_remotely(**remote);
+    if (client) client->path_ = path;
+    return client;
+  }
   auto socket = connect_to(path);
   if (!socket) return std::move(socket).error();
   const auto peer = peer_of(socket->get());
@@ -53,7 +58,17 @@ Result<Client> Client::connect(const std::string& path) {
         "the process listening on '" + path + "' runs as UID " + std::to_string(peer->user),
         "only root, the account 'nexa' and your own account are trusted");
   }
-  return Client(*std::move(socket));
+  Client client(*std::move(socket));
+  client.path_ = path;
+  return client;
+}
+
+Result<void> Client::reconnect() {
+  auto next = connect(path_);
+  if (!next) return next.error();
+  channel_ = std::move(next->channel_);
+  remote_ = std::move(next->remote_);
+  return {};
 }
 
 Result<Client> Client::connect(const ApiServer& server) {
@@ -123,7 +138,28 @@ Result<Answer> Client::stream(std::string_view name, Json with,
     pointer_ = api_->error_pointer();
     return answer;
   }
+  Retry retry(name, knows_keys_ && !path_.empty());
+  if (!retry.key().empty()) with[idempotency_key] = retry.key();
   const Request request{.id = ++last_id_, .call = std::string(name), .with = std::move(with)};
+  if (retry.key().empty() || descriptor.is_open()) {
+    auto answer = attempt(request, std::move(descriptor), on_event);
+    if (answer && name == "hello")
+      knows_keys_ = answer->result.value("idempotency_keys", Json()) == true;
+    return answer;
+  }
+  auto answer = attempt(request, {}, on_event);
+  while (!answer && answer.error().code == ErrorCode::unreachable &&
+         (is_lost_ || Retry::is_in_progress(answer.error(), pointer_))) {
+    if (!retry.waits(tick_)) return retry.given_up(answer.error());
+    if (!is_lost_ || reconnect()) answer = attempt(request, {}, on_event);
+  }
+  return answer;
+}
+
+Result<Answer> Client::attempt(const Request& request, base::FileDescriptor descriptor,
+                               const std::function<void(const Json&)>& on_event) {
+  pointer_.clear();
+  is_lost_ = true;
   if (auto queued = channel_.send(to_line(request), std::move(descriptor)); !queued) {
     return queued.error();
   }
@@ -139,6 +175,7 @@ Result<Answer> Client::stream(std::string_view name, Json with,
                             std::to_string(reply->id) + " instead of " + std::to_string(request.id),
                         "the peer uses a different protocol");
     }
+    is_lost_ = reply->kind == Reply::Kind::event;
     if (reply->kind == Reply::Kind::error) {
       pointer_ = std::move(reply->error.pointer);
       return std::move(reply->error.error);

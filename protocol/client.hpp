@@ -35,7 +35,8 @@ class Client {
   /// false, the call ends with `conflict`, and the client is of no more use.
   void set_tick(std::function<bool()> tick) { tick_ = std::move(tick); }
 
-  /// Calls and waits for the answer. Errors: what the daemon answers; `unreachable` where the
+  /// Calls and waits for the answer. After `hello`, a call that changes something is repeated if
+  /// the connection ends before. Errors: what the daemon answers; `unreachable` where the
   /// connection ends before; `corrupt` where it does not speak the protocol.
   core::Result<Answer> call(std::string_view name, nlohmann::ordered_json with,
                             base::FileDescriptor descriptor = {});
@@ -49,6 +50,9 @@ class Client {
 
  private:
   static core::Result<Client> connect_remotely(const formats::NodeLinkFile& nexad);
+  core::Result<Answer> attempt(const Request& request, base::FileDescriptor descriptor,
+                               const std::function<void(const nlohmann::ordered_json&)>& on_event);
+  core::Result<void> reconnect();
   core::Result<Line> next_line();
   core::Result<void> send_all();
   core::Result<void> wait_for(short events);
@@ -59,6 +63,9 @@ class Client {
   std::function<bool()> tick_;
   std::uint64_t last_id_ = 0;
   std::string pointer_;
+  std::string path_;         ///< that it has connected to; empty: it cannot do so again
+  bool knows_keys_ = false;  ///< nexad does
+  bool is_lost_ = false;     ///< the connection
 };
 
 }  // namespace nexa::protocol

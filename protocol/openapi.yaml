@@ -6,6 +6,7 @@ info:
     The HTTP API of nexad. Each operationId is a call of the Unix socket. Times are microseconds
     since the Unix epoch. Responses may have further members, and later releases may add more.
     A JSON response to GET has an ETag, and the status 304 if that matches If-None-Match.
+    A request with the header Idempotency-Key is executed once, and repetitions get its response.
 paths:
   /healthz:
     get:
@@ -44,6 +45,35 @@ paths:
         "200":
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Info"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/conditions:
+    get:
+      operationId: health.list
+      summary: nexad's health, as a list of conditions
+      security: [{token: [read]}]
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Conditions"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/clock:
+    post:
+      operationId: clock.confirm
+      summary: Confirm that nexad's clock is right after it has jumped
+      security: [{token: [admin]}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                no_downtime:
+                  type: boolean
+                  description: The clock was behind before, so a jump forward ages nothing.
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Conditions"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/overview:
     get:
@@ -1211,10 +1241,25 @@ components:
         min_quorum: {type: integer}
         commit: {type: string}
         isolation: {type: string}
+        idempotency_keys: {type: boolean, description: Whether the header Idempotency-Key works}
+    Condition:
+      type: object
+      required: [name, state, found, help]
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [ok, warning, problem]}
+        found: {type: string}
+        help: {type: string}
+    Conditions:
+      type: object
+      required: [conditions]
+      properties:
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}}
     Overview:
       type: object
       required: [queue, tiers, results, flagged_nodes, screening, credits, open_disputes, history]
       properties:
+        conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}}
         queue:
           type: object
           required: [held, waiting, running]
@@ -2446,6 +2491,7 @@ components:
         replicas: {type: array, items: {$ref: "#/components/schemas/HeldReplica"}}
         host_class: {type: string}
         unpacks: {type: boolean}
+        process: {type: string, description: Drawn at random when the agent starts}
         rest: {type: string, description: "paused, hours, in_use or disk"}
     AssignedReplica:
       type: object

@@ -28,6 +28,9 @@ inline constexpr std::size_t most_line_bytes = std::size_t{4} << 20;
 /// Of a response, which may have a row for each task of an array.
 inline constexpr std::size_t most_reply_bytes = std::size_t{32} << 20;
 
+/// A parameter of any call. nexad executes a user's calls with the same key only once.
+inline constexpr const char* idempotency_key = "idempotency_key";
+
 struct Request {
   std::uint64_t id = 0;  ///< chosen by the client, repeated in what answers it
   std::string call;      ///< `job.submit`: words of lower-case letters and `_` with points between

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/run_program.hpp"
 #include "cli/common/daemon_link.hpp"
+#include "cli/common/nexad_health.hpp"
 #include "cli/doctor/doctor_features.hpp"
 #include "cli/doctor/doctor_sandbox.hpp"
 #include "cli/doctor/doctor_screening.hpp"
@@ -52,6 +54,29 @@ Finding look_at_socket(const Machine& machine) {
   return {Health::problem, link.error().message,
           is_down ? "systemctl start nexad; journalctl -u nexad shows why it stopped"
                   : link.error().hint};
+}
+
+/// The conditions that are not met, as one finding.
+Finding look_at_health(const std::string& socket) {
+  using State = protocol::HealthCondition::State;
+  auto link = connect_daemon(socket);
+  if (!link) return {Health::skipped, "nexad is not responding", ""};
+  const auto answer = link->client.call("health.list", Answered::object());
+  if (!answer && answer.error().code == ErrorCode::not_found)
+    return {Health::skipped, "this release of nexad does not report it", ""};
+  const auto conditions = answer ? conditions_in(answer->result) : answer.error();
+  if (!conditions) return problem_of(conditions.error());
+  Finding finding;
+  for (const protocol::HealthCondition& condition : *conditions) {
+    if (condition.state == State::ok) continue;
+    finding.health = std::max(
+        finding.health, condition.state == State::problem ? Health::problem : Health::warning);
+    const char* const separator = finding.found.empty() ? "" : ". ";
+    finding.found += separator + condition.name + ": " + condition.found;
+    finding.mend += separator + condition.help;
+  }
+  if (finding.found.empty()) finding.found = "all conditions of 'nexa cluster health' are met";
+  return finding;
 }
 
 /// Where nodes call: nobody else may have the port.
@@ -101,6 +126,7 @@ std::vector<Check> nexad_checks(const Machine& machine) {
   std::vector<Check> checks;
   if (machine.has_nexad) {
     checks.push_back({"nexad", [&machine] { return look_at_socket(machine); }});
+    checks.push_back({"health", [&machine] { return look_at_health(machine.places.socket); }});
     checks.push_back(
         {"screening", [&machine] { return look_at_screening(machine.places.socket); }});
     // One that was started by hand may read another file.

@@ -26,6 +26,7 @@
 #include "cli/common/slurm_nodes.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/doctor/doctor_plugin.hpp"
+#include "cli/node/cluster_health.hpp"
 #include "cli/node/cluster_update.hpp"
 #include "cli/node/slurm_inventory.hpp"
 #include "formats/config/cluster_file.hpp"
@@ -234,8 +235,9 @@ int init_cluster(InitArguments given, const GlobalOptions& options) {
 }  // namespace
 
 void add_cluster_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* cluster = add_command(root, "cluster", "Set up nexapod on a Slurm cluster",
-                                  "Examples:\n  nexa cluster init");
+  CLI::App* cluster =
+      add_command(root, "cluster", "Set up nexapod on Slurm, and show nexad's health",
+                  "Examples:\n  nexa cluster init\n  nexa cluster health");
   cluster->require_subcommand(1);
   CLI::App* init = add_command(
       *cluster, "init", "Write the configuration from Slurm's nodes",
@@ -263,6 +265,7 @@ void add_cluster_commands(CLI::App& root, CommandContext& context) {
       ->type_name("DIR");
   init->callback([given, &context] { context.exit_code = init_cluster(*given, context.options); });
   add_cluster_update_command(*cluster, context);
+  add_cluster_health_commands(*cluster, context);
 }
 
 }  // namespace nexa::cli

@@ -136,7 +136,7 @@ void Api::answer(const Waiting& waiting) {
     list.push_back({{"job", id.value},
                     {"state", to_text(job.phase())},
                     {"outcome", validator::to_text(job.decided->outcome)}});
-    add_assurance(list.back(), job);
+    add_assurance(list.back(), job, parts_.events.cluster().calendar());
   }
   CallAnswer all;
   all.result["jobs"] = std::move(list);

@@ -15,6 +15,7 @@
 #include "daemon/api/call.hpp"
 #include "daemon/api/list_index.hpp"
 #include "daemon/api/load_history.hpp"
+#include "daemon/api/repeated_calls.hpp"
 #include "daemon/api/sign_in_codes.hpp"
 #include "daemon/backend/backends.hpp"
 #include "daemon/events/event_sink.hpp"
@@ -23,6 +24,8 @@
 #include "daemon/store/input_owners.hpp"
 
 namespace nexa::daemon {
+
+class SlurmBilling;
 
 /// What the handlers of calls work with.
 struct ApiParts {
@@ -80,6 +83,10 @@ class Api {
   std::string url;
   SignInCodes sign_in_codes;
   LoadHistory load_history;
+  RepeatedCalls repeated_calls;
+  /// By the address at which it is served: the date at which a certificate expires.
+  std::map<std::string, core::Time> certificates;
+  const SlurmBilling* billing = nullptr;
 
  private:
   struct Waiting {

@@ -10,6 +10,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/workers.hpp"
 #include "core/ids.hpp"
+#include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/token_record.hpp"
 #include "protocol/protocol.hpp"
 
@@ -57,6 +58,8 @@ class Responder {
   virtual void send_event(const nlohmann::ordered_json& event) = 0;
   virtual void answer(CallOutcome outcome) = 0;
   [[nodiscard]] virtual bool is_connected() const = 0;
+  /// The call is about to change the cluster.
+  virtual void before_change() {}
 };
 
 /// A call in progress, whatever transport it came by.
@@ -74,6 +77,8 @@ struct Call {
   /// The transport has not read the body yet, and asks whether to, and into which file.
   bool awaits_body = false;
 
+  /// Records an event that the call causes. The result of `Cluster::apply`.
+  [[nodiscard]] core::Result<void> record(const ClusterFact& fact) const;
   /// Answers it, now or later; once.
   void answer(CallOutcome outcome) const { responder->answer(std::move(outcome)); }
 };

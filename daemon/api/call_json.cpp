@@ -19,10 +19,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::int64_t us(core::Time time) {
-  return time.time_since_epoch().count();
-}
-
 const NodeRecord& node_of_replica(const Cluster& cluster, const ReplicaRecord& replica) {
   return cluster.nodes()[replica.node.value];
 }
@@ -55,10 +51,10 @@ Json where_json(const Cluster& cluster, const ReplicaRecord& replica) {
   return json;
 }
 
-void add_end(Json& json, const ReplicaRecord& replica) {
-  json["started_us"] = us(replica.started);
+void add_end(Json& json, const Cluster& cluster, const ReplicaRecord& replica) {
+  json["started_us"] = cluster.calendar().date_us(replica.started);
   if (!replica.left) return;
-  json["ended_us"] = us(*replica.left);
+  json["ended_us"] = cluster.calendar().date_us(*replica.left);
   json["usage"] = usage_json(replica.usage);
   // One that was stopped because it was not needed has not failed.
   if (replica.lost && replica.lost->ending != coordinator::ReplicaEnding::aborted) {
@@ -69,8 +65,8 @@ void add_end(Json& json, const ReplicaRecord& replica) {
   }
 }
 
-Json purge_json(const PurgeRecord& purged) {
-  Json json{{"time_us", us(purged.time)},
+Json purge_json(const Cluster& cluster, const PurgeRecord& purged) {
+  Json json{{"time_us", cluster.calendar().date_us(purged.time)},
             {"outputs", purged.outputs},
             {"logs", purged.logs},
             {"inputs", purged.inputs}};
@@ -119,7 +115,7 @@ Json verdict_replica_json(const Cluster& cluster, const ReplicaRecord& replica) 
   json["trusted"] = verdict.trusted;
   if (replica.digest) json["digest"] = core::to_hex(*replica.digest);
   if (replica.commitment) json["commitment"] = core::to_hex(*replica.commitment);
-  add_end(json, replica);
+  add_end(json, cluster, replica);
   return json;
 }
 
@@ -173,7 +169,7 @@ void add_reason(Json& json, const Cluster& cluster, const JobRecord& job) {
   if (!wait || !is_worth_showing(*wait, job)) return;
   json["reason"] = wait->reason;
   if (wait->is_blocked) json["blocked"] = true;
-  if (wait->until) json["until_us"] = us(*wait->until);
+  if (wait->until) json["until_us"] = wait->until->time_since_epoch().count();
 }
 
 }  // namespace
@@ -211,10 +207,11 @@ Json row_json(const Cluster& cluster, const JobRecord& job) {
             {"name", job.description.name},
             {"user", job.user},
             {"state", to_text(job.phase())},
-            {"submitted_us", us(job.submitted)}};
+            {"submitted_us", cluster.calendar().date_us(job.submitted)}};
   add_reason(json, cluster, job);
-  if (!job.replicas.empty()) json["started_us"] = us(job.replicas.front().started);
-  if (job.decided) json["ended_us"] = us(job.decided->time);
+  if (!job.replicas.empty())
+    json["started_us"] = cluster.calendar().date_us(job.replicas.front().started);
+  if (job.decided) json["ended_us"] = cluster.calendar().date_us(job.decided->time);
   json["cores"] = job.description.resources.cores;
   json["tier"] = job.description.tier;
   std::uint32_t running = 0;
@@ -226,13 +223,13 @@ Json row_json(const Cluster& cluster, const JobRecord& job) {
     ended += replica.phase == ReplicaPhase::ended ? 1 : 0;
   }
   json["replicas"] = {{"running", running}, {"committed", committed}, {"ended", ended}};
-  if (job.purged) json["purged"] = purge_json(*job.purged);
+  if (job.purged) json["purged"] = purge_json(cluster, *job.purged);
   if (job.array_first != 0) {
     json["array"] = {{"first", job.array_first}, {"index", job.array_index}};
     if (std::string values = cluster.arrays().values_text(job); !values.empty())
       json["values"] = std::move(values);
   }
-  add_assurance(json, job);
+  add_assurance(json, job, cluster.calendar());
   return json;
 }
 
@@ -243,13 +240,13 @@ Json progress_json(const Cluster& cluster, const JobRecord& job) {
   for (const ReplicaRecord& replica : job.replicas) {
     Json one = where_json(cluster, replica);
     one["state"] = state_of(job, replica);
-    one["started_us"] = us(replica.started);
+    one["started_us"] = cluster.calendar().date_us(replica.started);
     if (replica.lost && replica.lost->ending != coordinator::ReplicaEnding::aborted) {
       one["failure"] = replica.lost->message;
     }
     json["replicas"].push_back(std::move(one));
   }
-  add_assurance(json, job);
+  add_assurance(json, job, cluster.calendar());
   return json;
 }
 
@@ -270,7 +267,7 @@ Json job_json(const Cluster& cluster, const JobRecord& job) {
     Json one = where_json(cluster, replica);
     one["state"] = state_of(job, replica);
     one["purpose"] = validator::to_text(replica.purpose);
-    add_end(one, replica);
+    add_end(one, cluster, replica);
     json["replicas"].push_back(std::move(one));
   }
   return json;
@@ -322,7 +319,7 @@ Json verdict_json(const Cluster& cluster, const JobRecord& job, const std::strin
         core::to_hex(job.revisions.empty() ? decided.digest : job.revisions.back().digest);
     json["confirmed"] = decided.confirmed;
   }
-  json["decided_us"] = us(decided.time);
+  json["decided_us"] = cluster.calendar().date_us(decided.time);
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quorum"] = quorum_json(job);
   json["replicas"] = Json::array();
@@ -336,17 +333,17 @@ Json verdict_json(const Cluster& cluster, const JobRecord& job, const std::strin
   for (const JobEntry& entry : cluster.entries_of(job.id)) {
     json["ledger"]["entries"].push_back(entry_json(cluster, job.id, entry));
   }
-  if (job.purged) json["purged"] = purge_json(*job.purged);
+  if (job.purged) json["purged"] = purge_json(cluster, *job.purged);
   json["revised"] = Json::array();
   for (const JobRevised& revised : job.revisions) {
     json["revised"].push_back(
-        {{"time_us", us(revised.time)},
+        {{"time_us", cluster.calendar().date_us(revised.time)},
          {"why",
           revised.why == validator::RevisedBecause::late_result ? "late_result" : "revalidation"},
          {"canonical_changed", revised.canonical_changed},
          {"canonical", revised.canonical.value}});
   }
-  add_assurance(json, job);
+  add_assurance(json, job, cluster.calendar());
   return json;
 }
 
@@ -423,7 +420,8 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
                    {"price", base::to_text(node.agent->offer.price)},
                    {"rate", base::to_text(cluster.rate_of(node.node.tier))}};
   if (node.agent->has_left) json["agent"]["left"] = true;
-  if (node.agent->checked != core::Time{}) json["agent"]["checked_us"] = us(node.agent->checked);
+  if (node.agent->checked != core::Time{})
+    json["agent"]["checked_us"] = cluster.calendar().date_us(node.agent->checked);
   return json;
 }
 
@@ -446,7 +444,8 @@ Json node_json(const Cluster& cluster, const NodeRecord& node) {
   if (node.quarantine) {
     json["quarantine"] = {{"why", validator::to_text(node.quarantine->why)}};
     if (node.quarantine->until != core::never) {
-      json["quarantine"]["until_us"] = us(node.quarantine->until);
+      json["quarantine"]["until_us"] =
+          cluster.calendar().confirmed_date_of(node.quarantine->until).time_since_epoch().count();
     }
   }
   const std::string number = std::to_string(node.id.value);
@@ -470,7 +469,7 @@ Json node_json(const Cluster& cluster, const NodeRecord& node) {
                                {"job", strike.job.value},
                                {"replica", strike.replica.value},
                                {"against", strike.against.value},
-                               {"time_us", us(strike.time)}});
+                               {"time_us", cluster.calendar().date_us(strike.time)}});
   }
   json["expelled"] = standing->expelled;
   json["unvested"] = standing->unvested;

@@ -32,6 +32,8 @@ struct NamedCall {
 constexpr auto all_calls = std::to_array<NamedCall>({
     {"hello", call_hello, Access::read},
     {"health", call_health, Access::anybody},
+    {"health.list", call_health_list, Access::read},
+    {"clock.confirm", call_clock_confirm, Access::admin},
     {"metrics", call_metrics, Access::read},
     {"overview", call_overview, Access::read},
     {"network", call_network, Access::admin},
@@ -151,13 +153,22 @@ void refuse_member(const Call& call, const char* name, const std::string& expect
 
 }  // namespace
 
+core::Result<void> Call::record(const ClusterFact& fact) const {
+  responder->before_change();
+  return events.tell(fact);
+}
+
 void serve_call(std::string_view name, Call&& call) {
   const auto found = std::find_if(all_calls.begin(), all_calls.end(),
                                   [&](const NamedCall& one) { return one.name == name; });
   if (found != all_calls.end()) {
     std::string objection = objection_to(call, found->access);
-    if (objection.empty()) return found->serve(std::move(call));
-    return refuse(call, core::ErrorCode::refused, std::move(objection));
+    if (!objection.empty()) return refuse(call, core::ErrorCode::refused, std::move(objection));
+    // The call comes again with its body.
+    const std::string user = call.awaits_body ? "" : call.caller.user;
+    if (call.api.repeated_calls.admit(call.events, user, name, call.params, call.responder))
+      found->serve(std::move(call));
+    return;
   }
   std::array<std::string_view, all_calls.size()> names{};
   std::transform(all_calls.begin(), all_calls.end(), names.begin(),
@@ -186,7 +197,7 @@ void refuse(const Call& call, core::ErrorCode code, std::string message, std::st
 }
 
 bool tell(const Call& call, const ClusterFact& fact) {
-  const auto done = call.events.tell(fact);
+  const auto done = call.record(fact);
   if (!done) refuse(call, done.error(), done.error().where.file);
   return done.has_value();
 }
@@ -327,8 +338,9 @@ void call_hello(Call&& call) {
                                      static_cast<std::size_t>(call.events.cluster().isolation()))},
                    {"pid", ::getpid()},
                    {"state", call.events.state().path()},
-                   {"now_us", call.events.now().time_since_epoch().count()},
-                   {"min_quorum", call.events.cluster().setup().validation.rules().min_quorum}};
+                   {"now_us", call.events.cluster().calendar().date_us(call.events.now())},
+                   {"min_quorum", call.events.cluster().setup().validation.rules().min_quorum},
+                   {"idempotency_keys", true}};
   if (call.caller.is_over_http()) {
     answer.result.erase("pid");
     answer.result.erase("state");

@@ -20,6 +20,8 @@ bool needs_credentials(std::string_view name);
 
 void call_hello(Call&& call);
 void call_health(Call&& call);
+void call_health_list(Call&& call);
+void call_clock_confirm(Call&& call);
 void call_metrics(Call&& call);
 void call_overview(Call&& call);
 void call_network(Call&& call);

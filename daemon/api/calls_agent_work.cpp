@@ -33,8 +33,8 @@ Json recent_tasks(const Cluster& cluster, const AgentRecord& agent) {
               {"replica", replica->replica.value},
               {"cores", job->plan.request.cores()},
               {"state", task_state(*job, *replica)},
-              {"started_us", replica->started.time_since_epoch().count()}};
-    if (replica->left) task["ended_us"] = replica->left->time_since_epoch().count();
+              {"started_us", cluster.calendar().date_us(replica->started)}};
+    if (replica->left) task["ended_us"] = cluster.calendar().date_us(*replica->left);
     if (job->control && job->decided) task["control"] = true;
     if (replica->lost && replica->lost->ending != coordinator::ReplicaEnding::aborted) {
       task["failure"] = replica->lost->message;
@@ -45,7 +45,8 @@ Json recent_tasks(const Cluster& cluster, const AgentRecord& agent) {
 }
 
 /// Adds the pay of each task, and the running total of `earned_by` at up to 200 times.
-void add_earnings(Json& result, const ledger::Statement& statement, core::Time now) {
+void add_earnings(Json& result, const ledger::Statement& statement, const EventSink& events) {
+  const core::Time now = events.now();
   constexpr std::int64_t most_points = 200;
   std::map<core::JobId, ledger::Amount> by_job;
   std::map<core::Time, ledger::Amount> totals;
@@ -64,7 +65,7 @@ void add_earnings(Json& result, const ledger::Statement& statement, core::Time n
   totals[now] = total;
   for (const auto& [time, earned] : totals) {
     result["earned"].push_back(
-        {{"time_us", time.time_since_epoch().count()}, {"credits", credit_text(earned)}});
+        {{"time_us", events.cluster().calendar().date_us(time)}, {"credits", credit_text(earned)}});
   }
   for (Json& task : result["tasks"]) {
     task["earned"] = credit_text(by_job[core::JobId{task["job"].get<std::uint32_t>()}]);
@@ -84,7 +85,7 @@ void call_node_work(Call&& call) {
                           const core::Result<journal::FileStatement>& read) {
     if (!read) return refuse(*asked, read.error());
     Json result = known;
-    add_earnings(result, read->statement, asked->events.now());
+    add_earnings(result, read->statement, asked->events);
     answer_with(*asked, std::move(result));
   };
   if (!cluster.ledger().names().find(account)) return finish(journal::FileStatement{});

@@ -131,6 +131,7 @@ void finish_upload(const Call& call, const core::ReplicaAttempt& key, std::uint6
   if (error.code == core::ErrorCode::conflict) return refuse(call, error);
   if (error.code == core::ErrorCode::io) {
     spdlog::warn("cannot store the result of replica {}: {}", to_text(key), error.message);
+    agents.note_full_disk(key);
     return refuse(call, core::ErrorCode::unreachable, "nexad cannot store the result now",
                   "try again later");
   }
@@ -233,12 +234,8 @@ void call_agent_upload(Call&& call) {
   const std::uint64_t most = most_upload_bytes(replica->job->description);
   // A full disk is answered with 507 while the body arrives, so the agent keeps its result.
   constexpr std::uint64_t usual_piece = std::uint64_t{8} << 20;
-  if (!protocol::has_room(file.get(), usual_piece, false) &&
-      !std::exchange(replica->running->has_met_full_disk, true)) {
-    spdlog::warn(
-        "the disk of the state directory is nearly full; the result of replica {} may have to wait",
-        to_text(replica->key));
-  }
+  if (!protocol::has_room(file.get(), usual_piece, false))
+    call.backends.agents().note_full_disk(replica->key);
   answer_with(call, {{"room", most - std::min(most, uploaded)}}, std::move(file));
 }
 

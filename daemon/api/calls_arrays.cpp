@@ -26,7 +26,7 @@ Json array_summary(const Cluster& cluster, std::uint32_t id, const ArrayRecord& 
   Json json{{"array", id},
             {"name", array.name},
             {"user", array.user},
-            {"submitted_us", array.submitted.time_since_epoch().count()},
+            {"submitted_us", cluster.calendar().date_us(array.submitted)},
             {"size", array.tasks.size()}};
   for (std::size_t phase = 0; phase < counts.size(); ++phase) {
     json["counts"][std::string(to_text(static_cast<JobPhase>(phase)))] = counts.at(phase);
@@ -123,7 +123,7 @@ Json workflow_rows(const Cluster& cluster, const std::string& user, bool all) {
       }
       row["steps"].push_back(std::move(one));
     }
-    row["submitted_us"] = submitted.time_since_epoch().count();
+    row["submitted_us"] = cluster.calendar().date_us(submitted);
     if (all || is_open) rows.push_back(std::move(row));
   }
   return rows;

@@ -60,8 +60,9 @@ Json empty_balance(const Call& call, const std::string& account) {
   return json;
 }
 
-Json line_json(const journal::FileStatement& read, const ledger::StatementLine& line) {
-  Json json{{"time_us", line.time.time_since_epoch().count()},
+Json line_json(const Calendar& calendar, const journal::FileStatement& read,
+               const ledger::StatementLine& line) {
+  Json json{{"time_us", calendar.date_us(line.time)},
             {"event", ledger::name(line.event)},
             {"what", ledger::name(line.reason)}};
   if (const auto job = ledger::job_of(line.transfer)) json["job"] = job->value;
@@ -103,8 +104,9 @@ std::map<core::JobId, NetCost> net_costs(const ledger::Statement& statement) {
 }
 
 /// `is_whole`: it starts with the account's first line, so that the cost of each job is known.
-Json statement_json(const std::string& account, const journal::FileStatement& read,
-                    const Page& page, bool newest_first, bool is_whole) {
+Json statement_json(const Calendar& calendar, const std::string& account,
+                    const journal::FileStatement& read, const Page& page, bool newest_first,
+                    bool is_whole) {
   const ledger::Statement& statement = read.statement;
   Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
   const std::size_t count = statement.lines.size();
@@ -115,7 +117,7 @@ Json statement_json(const std::string& account, const journal::FileStatement& re
   const std::map<core::JobId, NetCost> costs = net_costs(statement);
   add_page(json, "lines", from, count, [&](std::size_t index) {
     if (newest_first) index = count - 1 - index;
-    Json line = line_json(read, statement.lines[index]);
+    Json line = line_json(calendar, read, statement.lines[index]);
     const auto job = ledger::job_of(statement.lines[index].transfer);
     if (!job || !is_whole) return line;
     const NetCost& cost = costs.at(*job);
@@ -192,7 +194,8 @@ void call_credit_statement(Call&& call) {
   if (call.params.contains("since_us")) {
     const auto given = number_of(call, "since_us");
     if (!given) return;
-    since = core::Time{core::Duration{static_cast<std::int64_t>(*given)}};
+    const auto date = static_cast<std::int64_t>(std::min<std::uint64_t>(*given, INT64_MAX / 2));
+    since = call.events.cluster().calendar().time_of(core::Time{core::Duration{date}});
   }
   // Only the ledger's file has all of its history.
   if (const auto done = call.events.commit_ledger(); !done) return refuse(call, done.error());
@@ -203,8 +206,8 @@ void call_credit_statement(Call&& call) {
   asked->api.lists().read_statement(
       *name, since, [=](const core::Result<journal::FileStatement>& read) {
         if (!read) return refuse(*asked, read.error());
-        answer_with(*asked,
-                    statement_json(*name, *read, *page, *newest_first, since == core::Time{}));
+        answer_with(*asked, statement_json(asked->events.cluster().calendar(), *name, *read, *page,
+                                           *newest_first, since == core::Time{}));
       });
 }
 
@@ -241,11 +244,10 @@ void call_dispute_open(Call&& call) {
   if (!tell(call, DisputeOpened{.job = id, .by = call.caller.user})) return;
   const formats::CreditSource& credits = call.events.cluster().setup().credits;
   CallAnswer answer;
-  answer.result = {
-      {"job", id.value},
-      {"bond", base::to_text(credits.bond)},
-      {"deadline_us",
-       (call.events.cluster().time() + credits.dispute_timeout).time_since_epoch().count()}};
+  answer.result = {{"job", id.value},
+                   {"bond", base::to_text(credits.bond)},
+                   {"deadline_us", call.events.cluster().calendar().date_us(
+                                       call.events.cluster().time() + credits.dispute_timeout)}};
   call.answer(std::move(answer));
 }
 
@@ -257,7 +259,7 @@ void call_dispute_list(Call&& call) {
     if (job == nullptr || !may_see(call.caller, *job)) continue;
     Json json{{"job", id.value},
               {"by", dispute.by},
-              {"opened_us", dispute.opened.time_since_epoch().count()},
+              {"opened_us", call.events.cluster().calendar().date_us(dispute.opened)},
               {"state", !dispute.decided ? "open"
                         : dispute.upheld ? "upheld"
                                          : "rejected"}};

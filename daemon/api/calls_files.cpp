@@ -243,7 +243,7 @@ void call_job_result(Call&& call) {
       job.description.outputs,
       Json{{"job", job.id.value}, {"outcome", is_accepted ? "accepted" : to_text(job.phase())}},
       std::move(call), std::nullopt});
-  add_assurance(listing->head, job);
+  add_assurance(listing->head, job, listing->call.events.cluster().calendar());
   add_input_warnings(listing->head, listing->call, job);
   if (asked->is_named) listing->head["assurance"] = verify::assurance_json(assurance);
   workers.run(
@@ -310,7 +310,7 @@ void call_job_archive(Call&& call) {
   const auto making =
       std::make_shared<Making>(Making{std::move(call), std::move(*source), std::nullopt});
   Json head{{"job", job->id.value}};
-  add_assurance(head, *job);
+  add_assurance(head, *job, call.events.cluster().calendar());
   add_input_warnings(head, making->call, *job);
   workers.run([making] { making->made = making->source.make(); },
               [making, head] {

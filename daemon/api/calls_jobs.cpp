@@ -7,6 +7,7 @@
 #include "daemon/api/array_calls.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/health.hpp"
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/replaced_results.hpp"
 #include "daemon/backend/slurm_submission.hpp"
@@ -214,7 +215,7 @@ void call_job_explain(Call&& call) {
     }
     if (why->blocked_by) json["blocked_by"] = why->blocked_by->value;
     if (why->start_estimate) {
-      json["start_estimate_us"] = why->start_estimate->time_since_epoch().count();
+      json["start_estimate_us"] = cluster.calendar().date_us(*why->start_estimate);
     }
   } else {
     std::string text =
@@ -226,6 +227,11 @@ void call_job_explain(Call&& call) {
       text += queue_text(call.backends, *job, replica);
     if (!job->queued.empty()) text += slurm_request_text(*job) + '\n';
     answer.result["text"] = text;
+  }
+  for (const protocol::HealthCondition& condition : health_of(call)) {
+    if (job->decided || condition.state != protocol::HealthCondition::State::problem) continue;
+    answer.result["text"].get_ref<std::string&>() +=
+        "nexad has a problem: " + condition.found + '\n';
   }
   call.answer(std::move(answer));
 }

@@ -27,8 +27,8 @@ Json payment_json(const EventSink& events, const Backends& backends, const JobRe
   core::Duration time = replica.left.value_or(events.now()) - replica.started;
   Json json{{"replica", replica.replica.value},
             {"node", node.node.name},
-            {"started_us", replica.started.time_since_epoch().count()}};
-  if (replica.left) json["ended_us"] = replica.left->time_since_epoch().count();
+            {"started_us", cluster.calendar().date_us(replica.started)}};
+  if (replica.left) json["ended_us"] = cluster.calendar().date_us(*replica.left);
   if (node.agent) {
     const auto* const running =
         backends.agents().find({job.id, replica.replica, replica.attempt}, node.id);

@@ -1,7 +1,5 @@
 // `/metrics`. No label has the name of a job, a node or a user, so their number is bounded.
 
-#include <sys/statvfs.h>
-
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -10,6 +8,7 @@
 #include "core/build_info.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/health.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -105,10 +104,14 @@ void call_metrics(Call&& call) {
             call.api.lists().is_up() ? 1 : 0);
   sheet.add("database_lag_entries", "Ledger entries that the database lacks.",
             sample(call.api.lists().lag()));
-  struct statvfs disk {};
-  if (::statvfs(events.state().path().c_str(), &disk) == 0) {
-    sheet.add("state_free_bytes", "Free space for the state directory.",
-              sample(disk.f_bavail) * sample(disk.f_frsize));
+  if (const auto& disk = events.watch().disk()) {
+    sheet.add("state_free_bytes", "Free space for the state directory.", sample(disk->bytes.free));
+    sheet.add("state_free_inodes", "Free inodes for the state directory.",
+              sample(disk->inodes.free));
+  }
+  for (const protocol::HealthCondition& condition : health_of(call)) {
+    sheet.add("health", "By condition: 0 is ok, 1 a warning, 2 a problem.", sample(condition.state),
+              {{"condition", condition.name}});
   }
   answer_with(call, {{"text", sheet.text()}});
 }

@@ -59,7 +59,8 @@ Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
   }
   if (node.agent && (node.node.owner == call.caller.user || call.caller.is_admin)) {
     const core::Time seen = call.backends.agents().last_seen(node.id);
-    if (seen != core::Time{}) json["agent"]["seen_us"] = seen.time_since_epoch().count();
+    if (seen != core::Time{})
+      json["agent"]["seen_us"] = call.events.cluster().calendar().date_us(seen);
   }
   if (!may_see_earnings(call.caller, node)) {
     json.erase("accounts");
@@ -164,8 +165,8 @@ void call_node_reputation(Call&& call) {
     points.push_back({call.events.now(), *ppm});
   Json result{{"points", Json::array()}};
   for (const ReputationPoint& point : points) {
-    result["points"].push_back(
-        {{"time_us", point.time.time_since_epoch().count()}, {"reputation_ppm", point.ppm}});
+    result["points"].push_back({{"time_us", call.events.cluster().calendar().date_us(point.time)},
+                                {"reputation_ppm", point.ppm}});
   }
   answer_with(call, std::move(result));
 }
@@ -223,9 +224,8 @@ void call_node_screen(Call&& call) {
     Json row = screening_row(call, node, is_retest);
     if (row["result"] == "requested") {
       const auto told =
-          is_retest
-              ? start_retest(call.events, node)
-              : call.events.tell(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
+          is_retest ? start_retest(call.events, node)
+                    : call.record(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
       if (!told) return refuse(call, told.error());
       // The client waits for these counts to grow, and a retest may have cancelled a control job.
       row["controls"] = assessed_row(call, node)["controls"];

@@ -8,6 +8,7 @@
 
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/health.hpp"
 #include "daemon/verify/node_assessment.hpp"
 
 namespace nexa::daemon {
@@ -93,7 +94,7 @@ void call_overview(Call&& call) {
   Json result;
   result["queue"] = {{"held", load.held}, {"waiting", load.waiting}, {"running", load.running}};
   if (load.waiting > 0)
-    result["queue"]["oldest_us"] = load.oldest_waiting.time_since_epoch().count();
+    result["queue"]["oldest_us"] = cluster.calendar().date_us(load.oldest_waiting);
   for (std::size_t tier = 0; tier < load.tiers.size(); ++tier) {
     result["tiers"].push_back({{"name", cluster.tiers().names()[tier]},
                                {"nodes", nodes.states[tier]},
@@ -117,7 +118,8 @@ void call_overview(Call&& call) {
                        {"staked", credit_text(nodes.staked)}};
   result["open_disputes"] = std::count_if(cluster.disputes().begin(), cluster.disputes().end(),
                                           [](const auto& one) { return !one.second.decided; });
-  result["history"] = call.api.load_history.to_json(load);
+  result["history"] = call.api.load_history.to_json(load, cluster.calendar());
+  result.update(health_json(call));
   answer_with(call, std::move(result));
 }
 

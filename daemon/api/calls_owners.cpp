@@ -125,7 +125,7 @@ core::Result<std::string> token_for_guest(const Call& call, const std::string& g
   token.label = "open enrolment";
   const protocol::Token made = protocol::new_token(call.api.fingerprint);
   token.hash = base::sha256(made.secret);
-  if (auto told = call.events.tell(TokenCreated{made.id, token}); !told) return told.error();
+  if (auto told = call.record(TokenCreated{made.id, token}); !told) return told.error();
   return to_text(made);
 }
 
@@ -150,7 +150,7 @@ Json earnings_outlook(const Cluster& cluster, const NodeRecord& node) {
   Json json = earnings_json(cluster, node);
   const core::Time latest = cluster.paymaster().money().vested_by(node.id);
   if (latest != core::Time{} && latest != core::never) {
-    json["vested_by_us"] = latest.time_since_epoch().count();
+    json["vested_by_us"] = cluster.calendar().confirmed_date_of(latest).time_since_epoch().count();
   }
   return json;
 }

@@ -68,7 +68,7 @@ class Resubmission {
     if (auto done = check_readable(asked.common, "/after"); !done) return done;
     if (const auto plan = admit_jobs(call_, asked); !plan) return plan.error();
     const JobAsked fact = asked.event_at(call_, old.array_first, old.array_index);
-    auto done = call_.events.tell(fact);
+    auto done = call_.record(fact);
     if (done) submitted_[id] = fact.job;
     return done;
   }

@@ -67,11 +67,12 @@ void call_session_link(Call&& call) {
     session.scope = TokenScope::submit;
   }
   const core::Time now = call.events.now();
-  answer_with(call, {{"user", session.user},
-                     {"url", call.api.url},
-                     {"self_signed", !call.api.fingerprint.empty()},
-                     {"expires_us", (now + SignInCodes::lifetime).time_since_epoch().count()},
-                     {"code", call.api.sign_in_codes.add(session, now)}});
+  answer_with(
+      call, {{"user", session.user},
+             {"url", call.api.url},
+             {"self_signed", !call.api.fingerprint.empty()},
+             {"expires_us", call.events.cluster().calendar().date_us(now + SignInCodes::lifetime)},
+             {"code", call.api.sign_in_codes.add(session, now)}});
 }
 
 void call_session_open(Call&& call) {

@@ -19,7 +19,11 @@ using Json = nlohmann::ordered_json;
 constexpr std::int64_t seconds_per_day = 86'400;
 constexpr std::ptrdiff_t most_tokens_of_user = 200;
 
-Json token_json(const std::string& id, const TokenRecord& token, core::Time now) {
+Json token_json(const std::string& id, const TokenRecord& token, const EventSink& events) {
+  const Calendar& calendar = events.cluster().calendar();
+  const core::Time now = events.now();
+  const core::Duration offset =
+      token.created < calendar.doubted_since() ? calendar.confirmed_offset() : calendar.offset();
   Json json{{"id", id},
             {"user", token.user},
             {"scope", token_scope_names.at(static_cast<std::size_t>(token.scope))},
@@ -27,9 +31,10 @@ Json token_json(const std::string& id, const TokenRecord& token, core::Time now)
             {"state", token.revoked          ? "revoked"
                       : token.expires <= now ? "expired"
                                              : "valid"},
-            {"created_us", token.created.time_since_epoch().count()}};
+            {"created_us", calendar.date_us(token.created)}};
   if (token.is_session) json["session"] = true;
-  if (token.expires != core::never) json["expires_us"] = token.expires.time_since_epoch().count();
+  if (token.expires != core::never)
+    json["expires_us"] = (token.expires + offset).time_since_epoch().count();
   return json;
 }
 
@@ -74,7 +79,7 @@ void call_token_create(Call&& call) {
   const protocol::Token made = protocol::new_token(call.api.fingerprint);
   token.hash = base::sha256(made.secret);
   if (!tell(call, TokenCreated{made.id, token})) return;
-  Json result = token_json(made.id, call.events.cluster().tokens().at(made.id), call.events.now());
+  Json result = token_json(made.id, call.events.cluster().tokens().at(made.id), call.events);
   result["token"] = to_text(made);
   if (!made.fingerprint.empty()) result["fingerprint"] = made.fingerprint;
   answer_with(call, std::move(result));
@@ -84,7 +89,7 @@ void call_token_list(Call&& call) {
   Json rows = Json::array();
   for (const auto& [id, token] : call.events.cluster().tokens()) {
     if (call.caller.is_admin || token.user == call.caller.user)
-      rows.push_back(token_json(id, token, call.events.now()));
+      rows.push_back(token_json(id, token, call.events));
   }
   answer_with(call, {{"tokens", std::move(rows)}});
 }
@@ -103,7 +108,7 @@ void call_token_revoke(Call&& call) {
     return refuse(call, core::ErrorCode::refused, "this token can only revoke itself");
   }
   if (!found->second.revoked && !tell(call, TokenRevoked{*id, caller.user})) return;
-  answer_with(call, token_json(*id, found->second, call.events.now()));
+  answer_with(call, token_json(*id, found->second, call.events));
 }
 
 }  // namespace nexa::daemon

@@ -94,11 +94,11 @@ core::Result<void> submit_array(const Call& call, const AskedJobs& asked,
   const std::uint32_t first = asked.rerun != 0 ? asked.rerun : cluster.next_job().value;
   for (const std::uint32_t index : asked.indexes) {
     const JobAsked fact = asked.event_at(call, first, index);
-    if (auto done = call.events.tell(fact); !done) return done;
+    if (auto done = call.record(fact); !done) return done;
     taken.push_back(fact.job);
   }
   if (!asked.common.array || asked.rerun != 0) return {};
-  return call.events.tell(ArrayDefined{core::JobId{first}, {.naming = asked.naming}});
+  return call.record(ArrayDefined{core::JobId{first}, {.naming = asked.naming}});
 }
 
 }  // namespace
@@ -154,7 +154,8 @@ core::Result<JobPlan> admit_jobs(const Call& call, AskedJobs& asked, const Admis
   if (done) done = check_sources(call.events, job);
   if (done) done = check_size(asked.common, static_cast<std::uint32_t>(asked.indexes.size()));
   if (!done) return done.error();
-  if (job.deadline && *job.deadline <= call.events.now()) {
+  if (job.deadline &&
+      *job.deadline <= call.events.now() + call.events.cluster().calendar().confirmed_offset()) {
     return fault_at("/deadline", core::ErrorCode::invalid_argument,
                     "the deadline has already passed", "omit it, or specify a later time");
   }
@@ -173,7 +174,7 @@ void grant_missing_credits(const Call& call, ledger::Amount cost) {
     // Without a sponsor, whose limits may leave the whole cost to the user.
     if (!call.events.is_private() || available_credits(call.events.cluster(), user, "") >= cost)
       return;
-    if (!call.events.tell(
+    if (!call.record(
             CreditGranted{.user = user, .amount = core::Credits::whole(credits), .by = user}))
       return;
   }
@@ -184,7 +185,7 @@ void cancel_open_jobs(const Call& call, const std::vector<core::JobId>& jobs) {
   for (const JobPhase phase : {JobPhase::held, JobPhase::waiting, JobPhase::running}) {
     for (const core::JobId id : jobs) {
       if (call.events.cluster().find(id)->phase() > phase) continue;
-      static_cast<void>(call.events.tell(JobWithdrawn{id, call.caller.user}).has_value());
+      static_cast<void>(call.record(JobWithdrawn{id, call.caller.user}).has_value());
     }
   }
 }
@@ -195,7 +196,7 @@ core::Result<void> submit_jobs(const Call& call, std::span<const AskedJobs* cons
   // First, so that no job that fails with a cancelled one counts towards `max_failures`.
   for (const AskedJobs* const asked : all) {
     if (done && asked->rerun != 0)
-      done = call.events.tell(
+      done = call.record(
           ArrayDefined{core::JobId{asked->rerun}, task_list(asked->kept, asked->naming)});
   }
   cancel_open_jobs(call, superseded);

@@ -61,7 +61,8 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
   std::vector<std::string> parts;
   if (!quarantined.empty()) {
     parts.push_back(fmt::format("{} quarantined{} until {}", some_node_names(quarantined),
-                                quarantined.size() == 1 ? "" : ", the first", until_text(release)));
+                                quarantined.size() == 1 ? "" : ", the first",
+                                until_text(cluster.calendar().confirmed_date_of(release))));
   }
   if (!drained.empty()) {
     parts.push_back(some_node_names(drained) + " drained until an administrator undoes it");
@@ -77,7 +78,7 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
   Wait wait{.reason = fmt::format("no suitable node is available: {}", fmt::join(parts, "; ")),
             .until = std::nullopt,
             .is_blocked = true};
-  if (release != core::never) wait.until = release;
+  if (release != core::never) wait.until = cluster.calendar().confirmed_date_of(release);
   return wait;
 }
 
@@ -138,6 +139,11 @@ bool is_taken_domain(const Cluster& cluster, const JobRecord& job, const NodeRec
 
 std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
   if (job.decided || job.held) return std::nullopt;
+  if (const Outages& outages = cluster.outages(); outages.is_paused()) {
+    return Wait{.reason = std::string(shortage_text(outages.shortage)),
+                .until = std::nullopt,
+                .is_blocked = true};
+  }
   if (auto wait = wait_for_provider(cluster, job)) return wait;
   if (!job.queued.empty()) return wait_in_slurm(cluster, job);
   if (cluster.coordinator().awaits_expected_node(job.id))
@@ -146,7 +152,7 @@ std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
     return Wait{.reason = fmt::format("{}, which was drawn to check the job, is busy; another node "
                                       "may check it from {} at the earliest",
                                       cluster.nodes()[partner->first.value].node.name,
-                                      until_text(partner->second)),
+                                      until_text(cluster.calendar().date_of(partner->second))),
                 .until = std::nullopt,
                 .is_blocked = false};
   }
@@ -160,7 +166,10 @@ std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
   Wait wait{.reason = std::string(scheduler::info(why->decisive).sentence),
             .until = why->start_estimate,
             .is_blocked = false};
-  if (wait.until) wait.reason += "; starts by " + until_text(*wait.until);
+  if (wait.until) {
+    wait.until = cluster.calendar().date_of(*wait.until);
+    wait.reason += "; starts by " + until_text(*wait.until);
+  }
   return wait;
 }
 

@@ -10,7 +10,7 @@ namespace nexa::daemon {
 /// Why a replica of a job has not started, and until when that will last.
 struct Wait {
   std::string reason;               ///< for a person, with the time if it is known
-  std::optional<core::Time> until;  ///< the end of the first quarantine, or the latest start
+  std::optional<core::Time> until;  ///< a date: the first quarantine's end, or the latest start
   /// Every node that could take the replica is quarantined, drained or without stake, so the end
   /// of other jobs will not help.
   bool is_blocked = false;

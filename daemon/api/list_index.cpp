@@ -83,6 +83,7 @@ Result<std::unique_ptr<ListIndex>> ListIndex::create(base::Poller& poller, Event
       ListTables::Source{.database = options.uri.empty() ? events.state().lists() : options.uri,
                          .origin = keys.coordinator().key().to_text(),
                          .ledger = events.state().ledger()});
+  index->corrections_ = events.cluster().calendar().corrections();
   index->must_rebuild_ = options.rebuild || events.was_restored();
   return index;
 }
@@ -102,6 +103,12 @@ std::optional<core::Duration> ListIndex::until_next_event() const {
 void ListIndex::advance() {
   if (!has_work() || events_.now() < next_write_) return;
   is_busy_ = true;
+  // The rows hold dates, which the end of a doubt about the clock may have corrected.
+  const Calendar& calendar = events_.cluster().calendar();
+  if (is_up_ && std::exchange(corrections_, calendar.corrections()) != calendar.corrections()) {
+    is_up_ = false;
+    must_rebuild_ = true;
+  }
   if (is_up_) return write_batch();
   open();
 }
@@ -233,7 +240,8 @@ void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
 
 void ListIndex::list_jobs(const JobFilter& filter, JobPage done) {
   const bool has_final_jobs = events_.cluster().jobs().size() < events_.cluster().job_ids().count();
-  if (!is_up_ || !filter.includes_finished || !has_final_jobs)
+  const bool is_current = is_up_ && corrections_ == events_.cluster().calendar().corrections();
+  if (!is_current || !filter.includes_finished || !has_final_jobs)
     return merge(filter, std::nullopt, done);
   const auto rows = std::make_shared<Result<FinalRows>>(FinalRows{});
   thread_->run(

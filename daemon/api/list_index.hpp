@@ -67,6 +67,7 @@ class ListIndex {
   std::unique_ptr<ListTables> tables_;  ///< used by `thread_` alone
   std::unique_ptr<base::Workers> thread_;
   bool must_rebuild_ = false;
+  std::uint64_t corrections_ = 0;  ///< of the calendar, when the rows were written
   bool is_up_ = false;
   bool is_busy_ = false;
   bool is_behind_ = false;

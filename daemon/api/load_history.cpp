@@ -16,13 +16,13 @@ constexpr std::size_t most_load_samples = 8640;
 constexpr std::size_t most_load_points = 360;
 
 template <class Iterator>
-void add_averages(Json& columns, Iterator first, Iterator last) {
+void add_averages(Json& columns, const Calendar& calendar, Iterator first, Iterator last) {
   const auto average = [&](const auto& value_of) {
     double sum = 0;
     for (auto load = first; load != last; ++load) sum += static_cast<double>(value_of(*load));
     return std::round(sum / static_cast<double>(last - first) * 1000) / 1000;
   };
-  columns["time_us"].push_back(first->time.time_since_epoch().count());
+  columns["time_us"].push_back(calendar.date_us(first->time));
   columns["waiting"].push_back(average([](const Load& load) { return load.held + load.waiting; }));
   columns["running"].push_back(average([](const Load& load) { return load.running; }));
   for (std::size_t tier = 0; tier < first->tiers.size(); ++tier) {
@@ -75,18 +75,18 @@ void LoadHistory::advance(const EventSink& events, const Backends& backends) {
   if (samples_.size() > most_load_samples) samples_.pop_front();
 }
 
-Json LoadHistory::to_json(const Load& current) const {
+Json LoadHistory::to_json(const Load& current, const Calendar& calendar) const {
   Json columns;
   const auto group = static_cast<std::ptrdiff_t>(samples_.size() / most_load_points + 1);
   // Earlier samples have other columns.
   for (auto first = std::ranges::find(samples_, current.tier_edition, &Load::tier_edition);
        first != samples_.end();) {
     const auto last = first + std::min(group, samples_.end() - first);
-    add_averages(columns, first, last);
+    add_averages(columns, calendar, first, last);
     first = last;
   }
   const std::span now(&current, 1);
-  add_averages(columns, now.begin(), now.end());
+  add_averages(columns, calendar, now.begin(), now.end());
   return columns;
 }
 

@@ -36,7 +36,7 @@ class LoadHistory {
   void advance(const EventSink& events, const Backends& backends);
   [[nodiscard]] core::Time next_sample() const { return next_; }
   /// Columns of at most 360 averages, followed by `current`.
-  [[nodiscard]] nlohmann::ordered_json to_json(const Load& current) const;
+  [[nodiscard]] nlohmann::ordered_json to_json(const Load& current, const Calendar& calendar) const;
 
  private:
   std::deque<Load> samples_;

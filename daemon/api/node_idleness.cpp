@@ -63,7 +63,9 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node, prot
   if (node.quarantine) {
     if (node.quarantine->why == validator::QuarantineReason::expelled) return "it was expelled";
     const std::string until =
-        node.quarantine->until == core::never ? "" : " until " + until_text(node.quarantine->until);
+        node.quarantine->until == core::never
+            ? ""
+            : " until " + until_text(cluster.calendar().confirmed_date_of(node.quarantine->until));
     return fmt::format("it is quarantined ({}){}", validator::to_text(node.quarantine->why), until);
   }
   if (node.drained) return "an administrator has drained it";

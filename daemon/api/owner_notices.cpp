@@ -16,7 +16,8 @@ void add_exclusions(const Cluster& cluster, const NodeRecord& node,
     notices.push_back(fmt::format(
         "jobs of more than {} prefer other nodes until {}, because it ran job {} at under two "
         "thirds of its declared speed, or four fifths of its speed on narrower jobs",
-        base::counted(limit->cores, "core"), until_text(limit->until), limit->job.value));
+        base::counted(limit->cores, "core"),
+        until_text(cluster.calendar().confirmed_date_of(limit->until)), limit->job.value));
   }
   for (const core::JobId job : cluster.coordinator().validator().families_closed_to(node.id)) {
     notices.push_back(fmt::format(

@@ -84,7 +84,7 @@ Json recently_replaced(const Call& call) {
   Json list = Json::array();
   for (const auto& [id, time] : times) {
     if (call.events.now() - time > replacement_notice || id >= cluster.next_job()) continue;
-    list.push_back({{"job", id.value}, {"replaced_us", time.time_since_epoch().count()}});
+    list.push_back({{"job", id.value}, {"replaced_us", cluster.calendar().date_us(time)}});
   }
   return list;
 }

@@ -179,7 +179,7 @@ core::Result<void> WorkflowPlan::submit() const {
   }
   grant_missing_credits(call_, worst_case_);
   const auto done = submit_jobs(call_, all, superseded());
-  return done ? call_.events.tell(workflow) : done;
+  return done ? call_.record(workflow) : done;
 }
 
 }  // namespace nexa::daemon

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <spdlog/spdlog.h>
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
@@ -111,15 +112,45 @@ void AgentBackend::resume(const core::ReplicaAttempt& key) {
 
 bool AgentBackend::is_overdue_by_outage(const core::ReplicaAttempt& key) const {
   const auto running = running_.find(key);
-  if (running == running_.end() || !running->second.is_resumed) return false;
+  if (running == running_.end()) return false;
   const JobRecord& job = *events_.cluster().find(key.job);
-  return !job.decided && events_.now() >= job.find(key.replica)->started + job.plan.limit;
+  const core::Time started = job.find(key.replica)->started;
+  const core::Time now = events_.now();
+  const bool has_met_outage = running->second.is_resumed || running->second.has_met_full_disk ||
+                              events_.cluster().outages().latest(now) >= started;
+  return has_met_outage && !job.decided && now >= started + job.plan.limit;
+}
+
+core::Time AgentBackend::deadline_of(const Running& running) const {
+  return std::max(running.deadline, excused_until(events_.cluster().outages(), events_.now()));
+}
+
+void AgentBackend::note_full_disk(const core::ReplicaAttempt& key) {
+  const auto running = running_.find(key);
+  if (running == running_.end()) return;
+  running->second.deadline = std::max(running->second.deadline, events_.now() + upload_timeout);
+  if (std::exchange(running->second.has_met_full_disk, true)) return;
+  spdlog::warn("the disk of the state directory is nearly full; the result of replica {} waits",
+               to_text(key));
+}
+
+std::size_t AgentBackend::results_without_room() const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      running_, [](const auto& running) { return running.second.has_met_full_disk; }));
+}
+
+std::vector<core::NodeId> AgentBackend::shared_identities() const {
+  std::vector<core::NodeId> nodes;
+  for (const auto& [node, session] : sessions_) {
+    if (session.processes.is_shared(events_.now())) nodes.push_back(node);
+  }
+  return nodes;
 }
 
 void AgentBackend::cancel(const core::ReplicaAttempt& key) {
   queued_.erase(key);
-  // Its time limit has passed while nexad was down. The agent may have the result.
-  if (is_overdue_by_outage(key) && events_.now() < running_.at(key).deadline) return;
+  // Its time limit has passed while nexad could take no result. The agent may have the result.
+  if (is_overdue_by_outage(key) && events_.now() < deadline_of(running_.at(key))) return;
   lose(key, ReplicaEnding::aborted, "cancelled", "it was stopped");
 }
 
@@ -309,6 +340,7 @@ core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
   }
   reply_now(session.reply);
   session.head = digest;
+  session.processes.note(heartbeat.process, events_.now());
   session.heard = events_.now();
   session.has_left = heartbeat.leaving;
   session.has_beaten = true;
@@ -346,7 +378,7 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
   const Cluster& cluster = events_.cluster();
   const NodeRecord& node = cluster.nodes()[id.value];
   const formats::AgentSettings& settings = cluster.setup().agents;
-  const core::Duration silence = now - session.heard;
+  const core::Duration silence = now - std::max(session.heard, listening_since_);
   if (node.agent->online && silence > settings.heartbeat * heartbeats_until_offline) {
     static_cast<void>(
         events_.tell(AgentSeen{node.node.name, false, node.agent->resting, last_seen(id)})
@@ -373,12 +405,13 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
 }
 
 void AgentBackend::sweep(core::Time now) {
+  if (now - next_sweep_ > events_.cluster().setup().agents.heartbeat) listening_since_ = now;
   next_sweep_ = now + sweep_interval;
   is_idle_ = true;
   for (auto& [id, session] : sessions_) look_at(id, session, now);
   std::vector<core::ReplicaAttempt> late;
   for (const auto& [key, running] : running_) {
-    if (running.deadline <= now && !running.is_finishing) late.push_back(key);
+    if (deadline_of(running) <= now && !running.is_finishing) late.push_back(key);
   }
   for (const core::ReplicaAttempt& key : late) {
     if (is_overdue_by_outage(key)) cancel(key);

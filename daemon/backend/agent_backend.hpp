@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "daemon/backend/backend.hpp"
+#include "daemon/backend/process_history.hpp"
 #include "daemon/state/cluster.hpp"
 #include "protocol/agent_messages.hpp"
 
@@ -37,7 +38,7 @@ class AgentBackend final : public Backend {
     std::optional<core::Digest> word;
     core::Time recorded{};
     bool is_finishing = false;             ///< its upload is being unpacked
-    bool has_met_full_disk = false;        ///< and that was logged
+    bool has_met_full_disk = false;        ///< its result did not fit
     bool is_resumed = false;               ///< it has started under an earlier process of nexad
     std::vector<std::string> input_files;  ///< once the agent has asked for one
   };
@@ -86,6 +87,12 @@ class AgentBackend final : public Backend {
   Running* find(const core::ReplicaAttempt& key, core::NodeId node);
   core::Result<void> take_ticks(const core::ReplicaAttempt& key, const protocol::Ticks& ticks);
 
+  /// nexad has no room for the replica's result. Its deadline waits while the agent keeps trying.
+  void note_full_disk(const core::ReplicaAttempt& key);
+  [[nodiscard]] std::size_t results_without_room() const;
+  /// The agents whose key was recently used by two processes in turn.
+  [[nodiscard]] std::vector<core::NodeId> shared_identities() const;
+
   /// The replica's directory is in its place.
   void handed_in(const core::ReplicaAttempt& key);
   void lose(const core::ReplicaAttempt& key, coordinator::ReplicaEnding ending, std::string how,
@@ -114,12 +121,14 @@ class AgentBackend final : public Backend {
     bool cannot_unpack = false;
     bool has_beaten = false;  ///< to this process of nexad
     protocol::Rest rest = protocol::Rest::unknown;
+    ProcessHistory processes;
   };
 
   Session& session_of(core::NodeId node);
   void follow_state(core::NodeId node, const protocol::Heartbeat& heartbeat);
   void record_ticks(const core::ReplicaAttempt& key, Running& running);
   [[nodiscard]] bool is_overdue_by_outage(const core::ReplicaAttempt& key) const;
+  [[nodiscard]] core::Time deadline_of(const Running& running) const;
   void forget(const core::ReplicaAttempt& key);
   void sweep(core::Time now);
   void look_at(core::NodeId id, Session& session, core::Time now);
@@ -133,6 +142,7 @@ class AgentBackend final : public Backend {
   bool has_new_room_ = false;
   bool is_idle_ = false;  ///< no agent is online and none has a replica
   core::Time next_sweep_{};
+  core::Time listening_since_{};  ///< when nexad was last late for heartbeats itself
   core::Time next_placing_{};
 };
 

@@ -5,6 +5,7 @@
 
 #include "core/model/replica_attempt.hpp"
 #include "core/time.hpp"
+#include "daemon/state/outages.hpp"
 
 namespace nexa::daemon {
 
@@ -15,6 +16,11 @@ class Backend {
   /// How long nexad waits for a remote node's result after the replica has ended or nexad has
   /// restarted. The node keeps the result, and uploads it until nexad accepts it.
   static constexpr core::Duration upload_timeout = core::seconds(120);
+
+  /// No result is overdue before this time, since nexad itself could take none.
+  static core::Time excused_until(const Outages& outages, core::Time now) {
+    return outages.latest(now) + upload_timeout;
+  }
 
   Backend() = default;
   Backend(const Backend&) = delete;

@@ -21,6 +21,11 @@ LocalBackend::LocalBackend(base::Poller& poller, EventSink& events, const TaskBu
   executors_.on_replica_ended([this](const core::ReplicaAttempt& key) { ended(key); });
 }
 
+core::Result<void> LocalBackend::check() {
+  // On a full disk the test would fail, although the job only has to wait.
+  return events_.cluster().outages().is_paused() ? core::Result<void>() : executors_.try_sandbox();
+}
+
 void LocalBackend::ended(const core::ReplicaAttempt& attempt) {
   record_end(events_, attempt, [&](const ReplicaLost& lost) { return retry(attempt, lost); });
 }
@@ -57,7 +62,9 @@ void LocalBackend::resume(const core::ReplicaAttempt& attempt) {
 }
 
 bool LocalBackend::retry(const core::ReplicaAttempt& attempt, const ReplicaLost& lost) {
-  const bool is_temporary = lost.how == "machine";
+  // On a full disk, any failure may be that of a write.
+  events_.watch().look_at_disk();
+  const bool is_temporary = lost.how == "machine" || events_.cluster().outages().is_paused();
   const bool was_killed = lost.how == "executor_lost" || lost.how == "cancelled";
   const std::uint32_t most = is_temporary ? most_retries : was_killed ? most_attempts : 0;
   if (record_of(attempt).stopped || attempt.attempt + 1 >= most) return false;
@@ -78,6 +85,9 @@ void LocalBackend::start_next_attempt(const core::ReplicaAttempt& attempt) {
 
 void LocalBackend::advance(core::Time now) {
   executors_.advance(now);
+  if (events_.cluster().outages().is_paused()) {
+    for (auto& [attempt, time] : retry_at_) time = now + retry_after;
+  }
   std::erase_if(retry_at_, [&](const auto& waiting) {
     if (waiting.second > now) return false;
     start_next_attempt(waiting.first);

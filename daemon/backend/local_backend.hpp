@@ -28,7 +28,7 @@ class LocalBackend final : public Backend {
   void resume(const core::ReplicaAttempt& attempt) override;
 
   /// Whether replicas can run at all. Errors: `unsupported`, with the remedy.
-  core::Result<void> check() { return executors_.try_sandbox(); }
+  core::Result<void> check();
 
  private:
   void ended(const core::ReplicaAttempt& attempt);

@@ -59,6 +59,7 @@ void SlurmBilling::run(Task task, std::function<void()> then) {
                  --running_;
                  if (*outcome) return then();
                  const std::string& message = outcome->error().message;
+                 if (is_polling_) poll_error_ = message;
                  if (std::exchange(last_error_, message) != message) {
                    spdlog::warn("billing: {}", message);
                  }
@@ -71,21 +72,28 @@ void SlurmBilling::advance() {
   const core::Duration interval =
       settings() == nullptr ? formats::BillingSettings{}.interval : settings()->interval;
   next_poll_ = std::min(next_poll_, now + interval);  // the file may have changed
-  const bool begins = settings() != nullptr && events_.cluster().billing().since == core::Time{};
+  const bool is_doubted = events_.cluster().calendar().is_doubted();
+  if (is_doubted || read_until_ > events_.date()) read_until_ = {};
+  const bool begins =
+      settings() != nullptr && !is_doubted && events_.cluster().billing().since == core::Time{};
   if (begins) {
-    static_cast<void>(events_.tell(SlurmJobsBilled{{}, now}).has_value());
+    static_cast<void>(events_.tell(SlurmJobsBilled{{}, events_.date()}).has_value());
     spdlog::info("billing Slurm jobs that end from now on");
   }
   if (running_ != 0 || now < next_poll_) return;
   next_poll_ = now + interval;
-  if (settings() == nullptr) return restrict_accounts();
+  if (settings() == nullptr || is_doubted) return restrict_accounts();
   poll();
+}
+
+core::Time SlurmBilling::read_until() const {
+  return std::max(events_.cluster().billing().until, read_until_);
 }
 
 void SlurmBilling::poll() {
   const BillingState& state = events_.cluster().billing();
-  const core::Time known = std::max(state.until, read_until_);
-  const core::Time until = std::min(events_.now(), known + longest_advance);
+  const core::Time known = read_until();
+  const core::Time until = std::min(events_.date(), known + longest_advance);
   const bool is_review = events_.now() >= next_review_;
   if (next_review_ == core::Time{})
     run([](const SlurmAccounting& slurm) { return slurm.check_associations(); });
@@ -93,6 +101,7 @@ void SlurmBilling::poll() {
       is_review ? state.horizon_s()
                 : std::max(state.horizon_s(), whole_seconds(known - query_overlap));
   const auto jobs = std::make_shared<std::vector<SlurmUsage>>();
+  is_polling_ = true;
   run(
       [=, user = events_.cluster().setup().controls.user,
        has_samples = !events_.cluster().checks().records().empty()](
@@ -103,6 +112,10 @@ void SlurmBilling::poll() {
         return {};
       },
       [this, jobs, until, is_review] {
+        is_polling_ = false;
+        poll_error_.clear();
+        // The clock may have jumped, or been corrected, during the query.
+        if (events_.cluster().calendar().is_doubted() || until > events_.date()) return;
         if (is_review) next_review_ = events_.now() + review_interval;
         book(std::move(*jobs), until);
         restrict_accounts();

@@ -29,10 +29,15 @@ class SlurmBilling {
   void advance();
   [[nodiscard]] std::optional<core::Duration> until_next_event() const;
 
+  /// The date up to which Slurm's accounting has been read.
+  [[nodiscard]] core::Time read_until() const;
+  /// Why the last poll has failed; empty if it has not.
+  [[nodiscard]] const std::string& poll_error() const { return poll_error_; }
+  [[nodiscard]] const formats::BillingSettings* settings() const;
+
  private:
   using Task = std::function<core::Result<void>(const SlurmAccounting&)>;
 
-  [[nodiscard]] const formats::BillingSettings* settings() const;
   /// Runs `task` in the thread, and `then` here if it has succeeded.
   void run(
       Task task, std::function<void()> then = [] {});
@@ -50,11 +55,13 @@ class SlurmBilling {
   base::FileDescriptor cancel_;
   std::unique_ptr<base::Workers> thread_;
   int running_ = 0;
+  bool is_polling_ = false;  ///< until a poll has succeeded
   core::Time next_poll_{};
-  core::Time next_review_{};  ///< of the whole time in which a job may still appear
-  core::Time read_until_{};
+  core::Time next_review_{};    ///< of the whole time in which a job may still appear
+  core::Time read_until_{};     ///< a date
   std::set<std::string> held_;  ///< accounts whose hold Slurm has confirmed
-  std::string last_error_;
+  std::string last_error_;      ///< that was logged
+  std::string poll_error_;
 };
 
 }  // namespace nexa::daemon

@@ -60,26 +60,30 @@ void SlurmChecks::follow(core::JobId id) {
 void SlurmChecks::advance(core::Time now) {
   if (!next_pass_ || now < *next_pass_) return;
   next_pass_.reset();
-  if (now >= next_sweep_) {
-    next_sweep_ = now + between_sweeps;
+  const bool is_due = now >= next_sweep_;
+  if (is_due) next_sweep_ = now + between_sweeps;
+  if (is_due && !events_.cluster().calendar().is_doubted()) {
     kept_.trim(events_.cluster().setup().checks);
     files_.sweep(
         [this](const std::string& token) {
           const CheckRecord* const check = checks().find(token);
           return check != nullptr && check->is_open();
         },
-        now - events_.cluster().setup().checks.keep);
+        events_.cluster().calendar().date_of(now - events_.cluster().setup().checks.keep));
   }
   if (!checks().records().empty()) pass_soon(next_sweep_);
   std::vector<SlurmJob> overdue;
+  const Outages& outages = events_.cluster().outages();
   for (auto& [key, one] : submitted_) {
+    if (one.give_up <= now) one.give_up = Backend::excused_until(outages, now);
     if (one.give_up <= now) overdue.push_back(one.job);
     if (one.give_up <= now) one.give_up = core::never;
     if (one.give_up != core::never) pass_soon(one.give_up);
   }
   for (const SlurmJob& job : overdue) give_up(job);
   if (waiting_.empty()) return;
-  if (!knows_slurm_ || gateway_.nodes().by_name.empty()) return pass_soon(now + core::seconds(1));
+  if (!knows_slurm_ || gateway_.nodes().by_name.empty() || outages.is_paused())
+    return pass_soon(now + core::seconds(1));
   // A replica must be on disk before Slurm has it.
   if (events_.commit()) submit_waiting(now);
 }

@@ -275,7 +275,11 @@ void SlurmReplicas::advance(core::Time now) {
     if (const auto* queued = find_queued(key)) offer(*events_.cluster().find(key.job), *queued);
   }
   for (const core::ReplicaAttempt& key : take_due(ask_anew_at_)) ask_anew(key);
-  for (const core::ReplicaAttempt& key : take_due(give_up_at_)) give_up(key);
+  const core::Time excused = excused_until(events_.cluster().outages(), now);
+  for (const core::ReplicaAttempt& key : take_due(give_up_at_)) {
+    if (excused > now) give_up_at_[key] = excused;
+    if (excused <= now) give_up(key);
+  }
 }
 
 std::optional<core::Time> SlurmReplicas::next_event() const {

@@ -50,7 +50,9 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
     if (auto done = store_->close_segment(); !done) return done;
   }
   has_replayed_ = store_->events_to_replay() > 0;
-  clock_.emplace(cluster_ ? cluster_->time() + core::Duration{1} : core::Time{});
+  // Nobody would confirm the clock for `nexa run`, where only retention could do harm.
+  const bool trusts_clock = is_private() && !(cluster_ && cluster_->setup().retention.is_set());
+  clock_.emplace(*options_.clock, *store_, trusts_clock ? "" : state_.clock_mark());
   if (!cluster_) {
     if (auto done = found(setup); !done) return done;
   } else {
@@ -61,14 +63,26 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
     }
     if (auto done = follow_rule_set(); !done) return done;
   }
+  start_watching();
   return {};
 }
 
+void EventSink::start_watching() {
+  // The user of `nexa run` would rather see a job fail than wait.
+  if (!options_.measure_disk && !is_private())
+    options_.measure_disk = [this] { return disk_space_of(state_.path()); };
+  watch_.emplace(*cluster_, *clock_, options_.measure_disk,
+                 [this](const ClusterFact& fact) { static_cast<void>(tell(fact).has_value()); });
+  watch_->look();
+}
+
 Result<void> EventSink::record_restart(const std::string& version) {
+  // Two restores of one backup may begin at the same event time, but not at the same date.
+  const core::Time latest = std::max(next_time(), options_.clock->wall().date);
   Restarted fact{.version = version,
-                 .epoch = static_cast<std::uint64_t>(next_time().time_since_epoch().count())};
+                 .epoch = static_cast<std::uint64_t>(latest.time_since_epoch().count())};
   if (was_restored_) {
-    fact.skipped_jobs = job_ids_to_skip(*cluster_, next_time());
+    fact.skipped_jobs = job_ids_to_skip(*cluster_, latest);
     spdlog::warn(
         "the state was restored or copied; running replicas start again, and job IDs continue at "
         "{}",
@@ -118,6 +132,7 @@ core::Time EventSink::next_time() const {
 }
 
 Result<void> EventSink::tell(const ClusterFact& fact) {
+  if (watch_) watch_->note_activity();
   auto answer = store_->apply(fact, next_time());
   const auto effects = cluster_->effects();
   pending_.insert(pending_.end(), effects.begin(), effects.end());
@@ -193,13 +208,14 @@ void EventSink::delete_what_is_purged() {
   for (const core::JobId id : jobs) {
     const JobRecord* const job = cluster_->find(id);
     if (job == nullptr) continue;
-    if (const auto done = delete_purged_files(state_, *job, needed); !done) {
+    if (const auto done = delete_purged_files(state_, *job, needed, cluster_->calendar()); !done) {
       spdlog::warn("job {} was not purged completely: {}", id.value, done.error().message);
     }
   }
 }
 
 Result<void> EventSink::snapshot() {
+  watch_->note_activity();
   auto taken = store_->take_snapshot(next_time());
   if (!taken) return taken.error();
   pending_.insert(pending_.end(), cluster_->effects().begin(), cluster_->effects().end());
@@ -253,13 +269,14 @@ Result<journal::SignedCheckpoint> EventSink::sign_ledger(const base::NoteSigner&
 }
 
 void EventSink::advance() {
+  watch_->look();
   cluster_->release_final_jobs();
   const auto wakeup = cluster_->next_wakeup();
   if (wakeup && *wakeup <= now()) static_cast<void>(tell(Woke{}).has_value());
 }
 
 std::optional<core::Time> EventSink::next_event() const {
-  return earlier(cluster_->next_wakeup(), ledger_due_);
+  return earlier(earlier(cluster_->next_wakeup(), ledger_due_), watch_->next_look());
 }
 
 }  // namespace nexa::daemon

@@ -10,7 +10,7 @@
 
 #include "base/metrics/histogram.hpp"
 #include "core/result.hpp"
-#include "daemon/events/host_clock.hpp"
+#include "daemon/events/host_watch.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "daemon/store/state_store.hpp"
@@ -31,8 +31,9 @@ class EventSink {
   struct Options {
     bool is_private = false;    ///< nexad was started by `nexa run`, for its user alone
     bool is_successor = false;  ///< an earlier leader may still write into the event log
-    // For simulations, in place of the machine's clock and of a random secret.
-    std::function<core::Time()> clock{};
+    // For simulations, in place of the machine's clock and disk, and of a random secret.
+    const HostClock* clock = &this_host_clock();
+    HostWatch::MeasureDisk measure_disk{};
     std::optional<core::Digest> secret{};
   };
 
@@ -54,8 +55,13 @@ class EventSink {
   [[nodiscard]] std::string folder_of(const JobRecord& job, const ReplicaRecord& replica) const {
     return state_.replica(job.id, replica.replica, replica.attempt);
   }
-  [[nodiscard]] core::Time now() const { return options_.clock ? options_.clock() : clock_->now(); }
-  [[nodiscard]] core::Duration clock_was_behind() const { return clock_->was_behind(); }
+  /// Event time, by which all timers run.
+  [[nodiscard]] core::Time now() const { return clock_->now(); }
+  /// For people and other programs.
+  [[nodiscard]] core::Time date() const { return cluster_->calendar().date_of(now()); }
+  [[nodiscard]] const EventClock& clock() const { return *clock_; }
+  [[nodiscard]] HostWatch& watch() { return *watch_; }
+  [[nodiscard]] const HostWatch& watch() const { return *watch_; }
 
   /// The result of `Cluster::apply`.
   core::Result<void> tell(const ClusterFact& fact);
@@ -93,7 +99,7 @@ class EventSink {
     job_changed_ = std::move(handler);
   }
 
-  /// Sends `Woke` if it is due.
+  /// Looks at the machine, and sends `Woke` if it is due.
   void advance();
   [[nodiscard]] std::optional<core::Time> next_event() const;
 
@@ -101,6 +107,7 @@ class EventSink {
   core::Result<void> found(const formats::ClusterText& setup);
   core::Result<void> record_restart(const std::string& version);
   core::Result<void> follow_rule_set();
+  void start_watching();
   void note(const ClusterFact& fact);
   void note(const ClusterEffect& effect);
   core::Result<void> snapshot();
@@ -112,7 +119,8 @@ class EventSink {
   StateFolder state_;
   std::unique_ptr<StateStore> store_;
   const Cluster* cluster_;  ///< of the store
-  std::optional<HostClock> clock_;
+  std::optional<EventClock> clock_;
+  std::optional<HostWatch> watch_;
   bool has_replayed_ = false;
   bool was_restored_ = false;
   std::function<bool()> is_backup_running_;

@@ -43,11 +43,11 @@ std::string last_part_of(const std::string& path) {
 /// Offers `take` the items beyond the limits, the oldest first. It returns whether the item goes.
 template <class Take>
 void select_beyond(const formats::RetentionLimits& limits, const std::vector<StoredItem>& items,
-                   core::Time now, Take take) {
+                   core::Time date, Take take) {
   std::uint64_t bytes = 0;
   for (const StoredItem& item : items) bytes += item.bytes;
   for (const StoredItem& item : items) {
-    const bool is_old = limits.max_age && now - item.written >= *limits.max_age;
+    const bool is_old = limits.max_age && date - item.written >= *limits.max_age;
     const bool is_too_much = limits.max_size_kib && bytes > *limits.max_size_kib << 10;
     if (!is_old && !is_too_much) return;
     if (take(item, is_too_much)) bytes -= item.bytes;
@@ -89,13 +89,14 @@ RetentionSweeper::Usage RetentionSweeper::measure(const StateFolder& state) {
 void RetentionSweeper::apply(const Usage& usage) {
   const Cluster& cluster = events_.cluster();
   const formats::Retention& retention = cluster.setup().retention;
+  const Calendar& calendar = cluster.calendar();
   const core::Time now = events_.now();
   const NeededFiles needed(cluster);
 
   std::map<core::JobId, JobPurged> purges;
   const auto select_jobs = [&](const formats::RetentionLimits& limits,
                                const std::vector<StoredItem>& items, bool is_outputs) {
-    select_beyond(limits, items, now, [&](const StoredItem& item, bool is_too_much) {
+    select_beyond(limits, items, events_.date(), [&](const StoredItem& item, bool is_too_much) {
       core::JobId id;
       std::from_chars(item.name.data(), item.name.data() + item.name.size(), id.value);
       cluster.release_final_jobs();
@@ -103,8 +104,9 @@ void RetentionSweeper::apply(const Usage& usage) {
       if (job == nullptr || !job->decided || job->has_open_replica()) return false;
       if (is_outputs && needed.has_outputs_of(id)) return false;
       if (job->purged && (is_outputs ? job->purged->outputs : job->purged->logs)) return false;
-      if (job->batch_job && now - job->decided->time < time_to_deliver) return false;
-      const bool is_old = limits.max_age && now - job->decided->time >= *limits.max_age;
+      const core::Duration age = calendar.age(job->decided->time, now);
+      if (job->batch_job && age < time_to_deliver) return false;
+      const bool is_old = limits.max_age && age >= *limits.max_age;
       if (!is_old && !is_too_much) return false;
       const JobPurged nothing{
           .job = id, .by = {}, .outputs = false, .logs = false, .inputs = false};
@@ -121,23 +123,34 @@ void RetentionSweeper::apply(const Usage& usage) {
 
   // Inputs belong to no single job, so their deletion is no event.
   std::size_t inputs = 0;
-  select_beyond(retention.inputs, usage.inputs, now, [&](const StoredItem& item, bool) {
-    const core::Digest digest = *base::digest_of_hex(item.name);
-    const std::string path = path_of_input(events_.state(), digest);
-    if (needed.has_input(digest) || events_.is_holding_files()) return false;
-    const core::Duration least_age =
-        std::min(time_to_submit, retention.inputs.max_age.value_or(time_to_submit));
-    if (now - time_of_change(path) < least_age || ::unlink(path.c_str()) != 0) return false;
-    ++inputs;
-    return true;
-  });
+  select_beyond(retention.inputs, usage.inputs, events_.date(),
+                [&](const StoredItem& item, bool is_too_much) {
+                  const core::Digest digest = *base::digest_of_hex(item.name);
+                  const std::string path = path_of_input(events_.state(), digest);
+                  if (needed.has_input(digest) || events_.is_holding_files()) return false;
+                  const core::Duration most_age =
+                      retention.inputs.max_age.value_or(core::Duration::max());
+                  const core::Duration least_age =
+                      is_too_much ? std::min(time_to_submit, most_age) : most_age;
+                  const core::Time used = time_of_change(path);
+                  if (used == core::never || calendar.age(calendar.time_of(used), now) < least_age)
+                    return false;
+                  if (::unlink(path.c_str()) != 0) return false;
+                  ++inputs;
+                  return true;
+                });
   if (!purges.empty() || inputs > 0) {
     spdlog::info("retention: purging {} jobs and {} inputs", purges.size(), inputs);
   }
 }
 
+bool RetentionSweeper::is_active() const {
+  const Cluster& cluster = events_.cluster();
+  return cluster.setup().retention.is_set() && !cluster.calendar().is_doubted();
+}
+
 void RetentionSweeper::advance() {
-  if (!events_.cluster().setup().retention.is_set()) return planned_.clear();
+  if (!is_active()) return planned_.clear();
   for (std::size_t count = 0; count < purges_at_once && !planned_.empty(); ++count) {
     static_cast<void>(events_.tell(planned_.back()).has_value());  // a re-run may have begun
     planned_.pop_back();
@@ -148,7 +161,7 @@ void RetentionSweeper::advance() {
   workers_.run([usage, state = events_.state()] { *usage = measure(state); },
                [this, usage, begun = events_.now()] {
                  is_measuring_ = false;
-                 apply(*usage);
+                 if (is_active()) apply(*usage);
                  const core::Time now = events_.now();
                  next_sweep_ = now + std::clamp(pause_per_measuring * (now - begun),
                                                 least_time_between_sweeps, core::seconds(3600));
@@ -156,7 +169,7 @@ void RetentionSweeper::advance() {
 }
 
 std::optional<core::Duration> RetentionSweeper::until_next_event() const {
-  if (is_measuring_ || !events_.cluster().setup().retention.is_set()) return std::nullopt;
+  if (is_measuring_ || !is_active()) return std::nullopt;
   if (!planned_.empty()) return core::Duration{};
   return std::max(next_sweep_ - events_.now(), core::Duration{});
 }

@@ -19,7 +19,8 @@ struct StoredItem {
 };
 
 /// Applies the `retention` of the cluster file. A worker thread measures the state directory; jobs
-/// beyond the limits are then purged by events, a few at a time. Does nothing without limits.
+/// beyond the limits are then purged by events, a few at a time. Does nothing without limits, or
+/// while the clock is in doubt.
 class RetentionSweeper {
  public:
   /// `workers` must end before this does.
@@ -38,6 +39,7 @@ class RetentionSweeper {
   };
 
   static Usage measure(const StateFolder& state);
+  [[nodiscard]] bool is_active() const;
   void apply(const Usage& usage);
 
   EventSink& events_;

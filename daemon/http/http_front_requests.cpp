@@ -146,9 +146,10 @@ void HttpFront::on_head(Client& client) {
     return connection.respond(
         *problem, problem->status == 405 ? "Allow: " + methods_of(head.target) + "\r\n" : "");
   }
-  const RoutedRequest& request = client.exchange.request =
-      std::get<RoutedRequest>(std::move(routed));
+  RoutedRequest& request = client.exchange.request = std::get<RoutedRequest>(std::move(routed));
   const Route& route = *request.route;
+  if (const std::string_view key = head.header("idempotency-key"); !key.empty())
+    request.params[protocol::idempotency_key] = key;
   if (route.call == "openapi") {
     static const std::string document = compact_text(protocol::openapi_document());
     return respond_with_etag(connection, 200, document);

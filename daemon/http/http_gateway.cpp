@@ -39,7 +39,7 @@ int cost_of_call(std::string_view name) {
              : 1;
 }
 
-Json job_event(const JobRecord& job) {
+Json job_event(const JobRecord& job, const Calendar& calendar) {
   const auto running =
       std::count_if(job.replicas.begin(), job.replicas.end(),
                     [](const ReplicaRecord& one) { return one.phase == ReplicaPhase::on_node; });
@@ -48,7 +48,7 @@ Json job_event(const JobRecord& job) {
              {"user", job.user},
              {"state", to_text(job.phase())},
              {"running", running}};
-  add_assurance(event, job);
+  add_assurance(event, job, calendar);
   return event;
 }
 
@@ -112,7 +112,7 @@ HttpGateway::HttpGateway(HttpOptions options, std::string program, base::Poller&
   if (options_.is_link_only) return;
   for (const NodeRecord& node : events.cluster().nodes()) node_states_.push_back(state_word(node));
   api_.on_job_changed([this](const JobRecord& job) {
-    if (!job.control) publish("job", job.user, job_event(job));
+    if (!job.control) publish("job", job.user, job_event(job, events_.cluster().calendar()));
   });
 }
 
@@ -153,6 +153,7 @@ Result<void> HttpGateway::load_certificate(const std::string& events) {
   if (const auto usable = base::ServerSocket::make_context(*identity); !usable)
     return usable.error();
   tls_ = std::move(*identity);
+  api_.certificates[options_.listen] = tls_.expires;
   if (is_own && !options_.is_link_only) api_.fingerprint = tls_.fingerprint;
   return {};
 }

@@ -7,6 +7,7 @@
 
 #include "base/text/hex.hpp"
 #include "base/text/strict_json.hpp"
+#include "daemon/log/host_event_json.hpp"
 #include "daemon/log/workflow_event_json.hpp"
 #include "formats/hardware/figures_json.hpp"
 #include "formats/job/job_file.hpp"
@@ -68,7 +69,12 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "workflow_defined",
     "inputs_staged",
     "nodes_ranked",
-    "check_repeat_asked"};
+    "check_repeat_asked",
+    "clock_set",
+    "storage_changed",
+    "stalled",
+    "call_begun",
+    "call_answered"};
 
 using base::JsonRecord;
 

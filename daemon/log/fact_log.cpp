@@ -173,6 +173,16 @@ Result<void> FactLog::replace_file(std::uint64_t after, std::uint64_t kept_from)
   return {};
 }
 
+Result<void> FactLog::read_present(const Take& take) const {
+  const auto closed = closed_segments(*storage_, segment_, 0);
+  if (!closed) return closed.error();
+  const std::uint64_t archived = closed->empty() ? segment_.after : closed->front().after;
+  if (auto done = read_closed(*storage_, segment_, take, {0, archived + 1}); !done) return done;
+  // A new log had no header when it was opened.
+  const auto open = read_segment_header(*file_, segment_.path);
+  return open ? Lines(*open, take, {}).read(*file_) : open.error();
+}
+
 void FactLog::append(const RecordedFact& fact) {
   const std::string line = to_line(fact);
   if (line.size() > longest_event_line && !failure_) {

@@ -50,6 +50,10 @@ class FactLog {
   core::Result<void> close_segment();
   [[nodiscard]] const LogSegment& open_segment() const { return segment_; }
 
+  /// Passes on the committed events of the segments that have not been archived.
+  core::Result<void> read_present(
+      const std::function<core::Result<void>(RecordedFact&& fact, int line)>& take) const;
+
   void append(const RecordedFact& fact);
   core::Result<void> commit();
 

@@ -44,6 +44,8 @@ void JobWatcher::advance() {
   const core::Time start = events_.now();
   if (is_running_ || !is_enabled() || start < next_poll_) return;
   next_poll_ = start + least_between_polls;
+  const Calendar& calendar = events_.cluster().calendar();
+  if (calendar.is_doubted()) return;
   // The first poll reads a month, so its time says nothing about later ones.
   const int spacing = thread_ ? poll_spacing : 0;
   if (!thread_) {
@@ -54,14 +56,15 @@ void JobWatcher::advance() {
   }
   std::map<std::string, core::Time> pardons;
   for (const NodeRecord& node : events_.cluster().nodes()) {
-    if (node.screening.pardon) pardons[node.node.name] = node.screening.pardon->time;
+    if (node.screening.pardon)
+      pardons[node.node.name] = calendar.date_of(node.screening.pardon->time);
   }
   is_running_ = true;
   const auto ranking =
       std::make_shared<core::Result<OutcomeWindow::Ranking>>(OutcomeWindow::Ranking());
   thread_->run(
-      [this, ranking, start, pardons = std::move(pardons)] {
-        const auto fetched = window_.fetch(start, cancel_.get());
+      [this, ranking, date = calendar.date_of(start), pardons = std::move(pardons)] {
+        const auto fetched = window_.fetch(date, cancel_.get());
         *ranking = fetched ? window_.rank(pardons) : fetched.error();
       },
       [this, ranking, start, spacing] {
@@ -86,7 +89,9 @@ void JobWatcher::record(const OutcomeWindow::Ranking& ranking) {
     const auto found = ranking.nodes.find(node.node.name);
     // A pardon may have come while the thread was ranking.
     const auto& pardon = node.screening.pardon;
-    if (found == ranking.nodes.end() || (pardon && pardon->time >= ranking.until)) continue;
+    if (found == ranking.nodes.end() ||
+        (pardon && cluster.calendar().date_of(pardon->time) >= ranking.until))
+      continue;
     RecordFinding next = found->second;
     // A score below the threshold matters only beside a wrong result.
     if (next.standing == Standing::normal && estimates.of(node.id).wrong_jobs.empty()) next = {};
@@ -94,8 +99,8 @@ void JobWatcher::record(const OutcomeWindow::Ranking& ranking) {
     const RecordFinding last =
         known == estimates.findings().end() ? RecordFinding() : known->second;
     // Jobs that have been lost since cannot acquit.
-    const bool is_covered =
-        ranking.from <= last.since || now - last.since > OutcomeWindow::longest_period;
+    const bool is_covered = ranking.from <= cluster.calendar().date_of(last.since) ||
+                            now - last.since > OutcomeWindow::longest_period;
     if (next.standing > last.standing && !is_covered) continue;
     const bool has_changed =
         next.standing != last.standing ||

@@ -137,6 +137,7 @@ validator::ValidatorConfig Cluster::validation_of(const formats::ClusterFile& se
   config.lottery_secret = secret_;
   config.rule_set = rules_;
   config.vest_results = setup.validation.vest_results_under(rules_);
+  config.longest_revision = setup.credits.longest_revision();
   return config;
 }
 
@@ -187,6 +188,16 @@ Result<void> Cluster::on(const TokenRevoked& fact, core::Time now) {
   return tokens_.apply(fact, now);
 }
 
+Result<void> Cluster::on(const CallBegun& fact, core::Time now) {
+  answered_calls_.apply(fact, now);
+  return {};
+}
+
+Result<void> Cluster::on(const CallAnswered& fact, core::Time /*now*/) {
+  answered_calls_.apply(fact);
+  return {};
+}
+
 void Cluster::advance(core::Time now) {
   ledger_.expire(now);
   notes_->write(now);
@@ -196,14 +207,17 @@ void Cluster::advance(core::Time now) {
     next_epoch_ += setup_.validation.epoch;
   }
   handovers_.settle({treasury_, *paymaster_, now}, false);
-  give_up_overdue(now);
+  if (outages_.next_late <= now) static_cast<void>(excuse_replicas(false, now).has_value());
+  if (!outages_.is_paused()) give_up_overdue(now);
   if (checks_.next_deadline() <= now) checks_.advance(around_checks(now));
 }
 
 std::optional<core::Time> Cluster::next_wakeup() const {
   core::Time next = std::min({paymaster_->next_event(), next_epoch_, checks_.next_deadline()});
   if (const auto wakeup = coordinator_->next_wakeup()) next = std::min(next, *wakeup);
-  if (!deadlines_.empty()) next = std::min(next, deadlines_.begin()->first);
+  next = std::min(next, outages_.next_late);
+  if (!deadlines_.empty() && !outages_.is_paused())
+    next = std::min(next, deadlines_.begin()->first);
   if (next == core::never) return std::nullopt;
   return next;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "coordinator/coordinator.hpp"
+#include "coordinator/formula_warnings.hpp"
 #include "coordinator/paymaster.hpp"
 #include "coordinator/verdict_notes.hpp"
 #include "core/bytes/digest.hpp"
@@ -117,6 +118,14 @@ class Cluster {
   [[nodiscard]] const BillingState& billing() const { return billing_; }
   [[nodiscard]] const std::map<std::string, TokenRecord>& tokens() const { return tokens_.by_id; }
   [[nodiscard]] const Treasury& treasury() const { return treasury_; }
+  /// All times of the cluster are event times. This gives their dates.
+  [[nodiscard]] const Calendar& calendar() const { return calendar_; }
+  [[nodiscard]] const Outages& outages() const { return outages_; }
+  [[nodiscard]] const AnsweredCalls& answered_calls() const { return answered_calls_; }
+  /// Since the policies were loaded.
+  [[nodiscard]] std::vector<coordinator::FormulaWarning> formula_warnings() const {
+    return coordinator::formula_warnings(coordinator_->policies(), price_.get(), reward_.get());
+  }
   /// The terms on which a job would be paid for now.
   [[nodiscard]] ledger::JobTerms terms_of(const JobPlan& plan, core::JobId id) const;
   /// What the price policy charges for one core hour on a tier.
@@ -126,8 +135,8 @@ class Cluster {
                                         const ledger::ReplicaReport& use) const;
   /// The tier of an agent that has passed no timed control job.
   [[nodiscard]] const std::string& base_tier() const;
-  /// Counts `JobPurged`, the only event that changes the row of a final job.
-  [[nodiscard]] std::uint64_t purge_count() const { return purge_count_; }
+  /// Counts the events that change the rows of final jobs: `JobPurged`, and corrected dates.
+  [[nodiscard]] std::uint64_t purge_count() const { return purge_count_ + calendar_.corrections(); }
   /// Empty for a number that no user has.
   [[nodiscard]] std::string submitter_name(core::UserId user) const;
   /// The last dispute about each job.
@@ -216,6 +225,11 @@ class Cluster {
   core::Result<void> on(const CheckReplicaEnded& fact, core::Time now);
   core::Result<void> on(const CheckRepeatAsked& fact, core::Time now);
   core::Result<void> on(const NodesRanked& fact, core::Time now);
+  core::Result<void> on(const ClockSet& fact, core::Time now);
+  core::Result<void> on(const StorageChanged& fact, core::Time now);
+  core::Result<void> on(const Stalled& fact, core::Time now);
+  core::Result<void> on(const CallBegun& fact, core::Time now);
+  core::Result<void> on(const CallAnswered& fact, core::Time now);
   CheckState::Surroundings around_checks(core::Time now);
 
   void on(const scheduler::StartReplica& start, core::Time now);
@@ -236,6 +250,9 @@ class Cluster {
   void step(core::Time now);
   bool take_commands(core::Time now);
   void give_up_overdue(core::Time now);
+  void move_deadline(JobRecord& job, core::Duration shift);
+  /// nexad could take no results until now.
+  core::Result<void> excuse_replicas(bool is_restored, core::Time now);
 
   class NodeChanges;
   core::Result<void> join(const core::VirtualNode& node, core::Time now,
@@ -334,6 +351,9 @@ class Cluster {
   std::set<core::NodeId> changing_agents_;  ///< and changing nodes of the site
   tier::RateBook rates_;
   Handovers handovers_;
+  Calendar calendar_;
+  Outages outages_;
+  AnsweredCalls answered_calls_;
   std::uint64_t purge_count_ = 0;
   JobIds job_ids_;
   std::uint64_t epoch_ = 0;  ///< see `Restarted`

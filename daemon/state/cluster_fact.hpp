@@ -13,9 +13,12 @@
 #include "core/model/job_description.hpp"
 #include "core/model/node_reading.hpp"
 #include "core/time.hpp"
+#include "daemon/state/answered_calls.hpp"
 #include "daemon/state/billing_record.hpp"
+#include "daemon/state/calendar.hpp"
 #include "daemon/state/check_record.hpp"
 #include "daemon/state/node_record.hpp"
+#include "daemon/state/outages.hpp"
 #include "daemon/state/result_comparison.hpp"
 #include "daemon/state/screening_events.hpp"
 #include "daemon/state/token_record.hpp"
@@ -303,7 +306,8 @@ using ClusterFact =
                  AgentJoined, AgentOffered, AgentSeen, AgentPaused, AgentRevoked, AgentPaidOut,
                  ReplicaTicked, JobAssigned, JobRated, HostClassReported, CheckObserved,
                  CheckReplicaPlaced, CheckReplicaEnded, ArrayDefined, WorkflowDefined, InputsStaged,
-                 NodesRanked, CheckRepeatAsked>;
+                 NodesRanked, CheckRepeatAsked, ClockSet, StorageChanged, Stalled, CallBegun,
+                 CallAnswered>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

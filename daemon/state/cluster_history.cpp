@@ -30,6 +30,7 @@ void Cluster::compact(core::Time now) {
   move_final_jobs();
   checks_.compact(history_, nodes_);
   forget_final_credits(now);
+  answered_calls_.expire(now);
   coordinator_->rebuild_engine();
 }
 

@@ -95,6 +95,7 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
   job.provider = fact.description.provider;
   if (job.batch_job) batch_jobs_[{job.user, job.batch_job->id}].push_back(job.id);
   job.submitted = now;
+  if (!job.description.deadline_after) job.deadline_shift = -calendar_.confirmed_offset();
   const std::optional<core::Time> deadline = job.deadline();
   if (deadline) deadlines_.emplace(*deadline, job.id);
   for (const core::JobDependency& dependency : job.description.after) {

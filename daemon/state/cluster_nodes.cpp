@@ -132,7 +132,7 @@ Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledge
 void Cluster::tell_availability(const NodeRecord& node, core::Time now) {
   core::NodeAvailability availability = core::NodeAvailability::up;
   if (node.drained || node.without_stake || node.removed || node.is_changing ||
-      (node.agent && !node.agent->takes_work())) {
+      outages_.is_paused() || (node.agent && !node.agent->takes_work())) {
     availability = core::NodeAvailability::draining;
   }
   coordinator_->set_availability(node.id, availability, now);

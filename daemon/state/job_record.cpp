@@ -21,8 +21,9 @@ bool has_answered(const ReplicaRecord& replica) {
 }  // namespace
 
 std::optional<core::Time> JobRecord::deadline() const {
-  if (description.deadline_after) return submitted + *description.deadline_after;
-  return description.deadline;
+  if (description.deadline_after) return submitted + *description.deadline_after + deadline_shift;
+  if (description.deadline) return *description.deadline + deadline_shift;
+  return std::nullopt;
 }
 
 JobPhase JobRecord::phase() const {

@@ -140,6 +140,8 @@ struct JobRecord {
   std::uint32_t replaced_sources = 0;
   std::uint32_t tier_edition = 0;      ///< see `TierTable::edition`
   std::vector<core::Credits> rates{};  ///< by tier, when it was paid for
+  /// Turns the deadline into event time, and extends it by the time in which nexad was paused.
+  core::Duration deadline_shift{};
 
   [[nodiscard]] JobPhase phase() const;
   /// Whether a replica is queued, runs, or has a result that was not examined yet.

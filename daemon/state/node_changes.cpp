@@ -92,7 +92,10 @@ void Cluster::NodeChanges::follow_rules(const formats::ClusterFile& next) {
   const formats::ClusterFile& setup = cluster_.setup_;
   if (next.policy.text != setup.policy.text) cluster_.coordinator_->reload(next.policy.text, now_);
   const auto codec = formats::validation_codec();
-  if (base::written(codec, next.validation) != base::written(codec, setup.validation))
+  const bool changes_finality = cluster_.features().finalizes_by_time() &&
+                                next.credits.longest_revision() != setup.credits.longest_revision();
+  if (changes_finality ||
+      base::written(codec, next.validation) != base::written(codec, setup.validation))
     cluster_.coordinator_->reload(cluster_.validation_of(next));
   // A reward policy may have learned from earlier jobs.
   if (next.credits.reward != setup.credits.reward)

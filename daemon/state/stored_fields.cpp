@@ -59,7 +59,7 @@ NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_py
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
             purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources,
-            tier_edition, rates);
+            tier_edition, rates, deadline_shift);
 NEXA_STORED(daemon::HeldJobs, dependents_, unstaged_, unfunded_);
 NEXA_STORED(TaskNaming, variables, name_by, digits);
 NEXA_STORED(daemon::ArrayTask, index, job, end);
@@ -150,6 +150,16 @@ NEXA_STORED_BY_HAND(daemon::Treasury) {
 NEXA_STORED(daemon::BilledAccount, slurm_account, debt, users, restriction, previous_limit);
 NEXA_STORED(daemon::BillingState, since, until, booked, accounts);
 
+// --- nexad itself
+
+NEXA_STORED(daemon::Calendar::Period, since, offset);
+NEXA_STORED(daemon::Calendar::Gap, before, length);
+NEXA_STORED(daemon::Calendar, periods_, gaps_, confirmed_offset_, doubted_since_, corrections_);
+NEXA_STORED(daemon::Outages, shortage, shortage_since, last_end, next_late);
+NEXA_STORED(daemon::AnsweredCalls::Record, key, request, time, answer);
+NEXA_STORED(daemon::AnsweredCalls::OfUser, calls, bytes);
+NEXA_STORED(daemon::AnsweredCalls, users_);
+
 // --- the whole
 
 NEXA_STORED(formats::ClusterText, file, policy, catalog);
@@ -170,7 +180,7 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
                      host_classes_, gpu_types_, users_, jobs_, vesting_, batch_jobs_, deadlines_,
                      disputes_, controls_, epoch_, stakings_, next_epoch_, time_, decisions_,
                      newly_decided_, first_isolation_, billing_, changing_agents_, purge_count_,
-                     checks_, arrays_, rates_, handovers_);
+                     checks_, arrays_, rates_, handovers_, calendar_, outages_, answered_calls_);
   // Released snapshots have the members of these four among the cluster's own.
   Stored<daemon::Treasury>::fields(serializer, stored.treasury_);
   Stored<daemon::HeldJobs>::fields(serializer, stored.held_);

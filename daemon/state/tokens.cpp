@@ -32,4 +32,13 @@ void Tokens::end_sessions(core::Time now) {
   }
 }
 
+void Tokens::add_missed_time(core::Time before, core::Duration missed) {
+  for (auto& [id, record] : by_id) {
+    // A session may have been ended on purpose, so none comes back.
+    const bool stays = record.expires == core::never || record.revoked ||
+                       (record.is_session && missed < core::Duration{});
+    if (record.created < before && !stays) record.expires -= missed;
+  }
+}
+
 }  // namespace nexa::daemon

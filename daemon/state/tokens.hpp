@@ -15,6 +15,8 @@ struct Tokens {
   /// Also ends the sessions that were started with the token.
   core::Result<void> apply(const TokenRevoked& fact, core::Time now);
   void end_sessions(core::Time now);
+  /// See `ClockSet::missed`.
+  void add_missed_time(core::Time before, core::Duration missed);
 
   std::map<std::string, TokenRecord> by_id;
 };

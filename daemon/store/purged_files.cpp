@@ -48,7 +48,7 @@ Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
 }
 
 Result<void> delete_inputs(const StateFolder& state, const JobRecord& job,
-                           const NeededFiles& needed) {
+                           const NeededFiles& needed, const Calendar& calendar) {
   core::Time last_use = job.decided->time;
   for (const ReplicaRecord& replica : job.replicas) {
     last_use = std::max(last_use, replica.left.value_or(last_use));
@@ -57,7 +57,7 @@ Result<void> delete_inputs(const StateFolder& state, const JobRecord& job,
     if (!input.sha256 || needed.has_input(*input.sha256)) continue;
     const std::string path = path_of_input(state, *input.sha256);
     // A later use or upload is for another job, which may be about to be submitted.
-    if (time_of_change(path) > last_use + core::seconds(1)) continue;
+    if (time_of_change(path) > calendar.date_of(last_use) + core::seconds(1)) continue;
     if (auto done = delete_tree(path); !done) return done;
   }
   return {};
@@ -102,10 +102,10 @@ std::vector<std::string> entries_of_directory(const std::string& path) {
 }
 
 Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
-                                 const NeededFiles& needed) {
+                                 const NeededFiles& needed, const Calendar& calendar) {
   if (!job.purged || job.has_open_replica()) return {};
   if (job.purged->inputs) {
-    if (auto done = delete_inputs(state, job, needed); !done) return done;
+    if (auto done = delete_inputs(state, job, needed, calendar); !done) return done;
   }
   const bool outputs = job.purged->outputs && !needed.has_outputs_of(job.id);
   std::vector<const char*> names;

@@ -28,7 +28,7 @@ class NeededFiles {
 /// Deletes what `job.purged` names and is not needed. Once outputs and logs are gone, the job's
 /// directory goes too, and its attestations move to one file. May be repeated. Errors: `io`.
 core::Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
-                                       const NeededFiles& needed);
+                                       const NeededFiles& needed, const Calendar& calendar);
 
 /// Where the cache keeps an input. Unlike `base::ContentCache::find` this does not count as a use.
 std::string path_of_input(const StateFolder& state, const core::Digest& digest);

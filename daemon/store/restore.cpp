@@ -56,9 +56,8 @@ Result<std::vector<std::string>> restore_into(const std::string& backup, const S
   if (cluster == nullptr) {
     return core::make_error(core::ErrorCode::corrupt, "the event log of '" + backup + "' is empty");
   }
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return review_after_restore(*cluster,
-                              core::Time{std::chrono::duration_cast<core::Duration>(now)});
+  // A token that seems to have expired since may still work until the clock is confirmed.
+  return review_after_restore(*cluster, cluster->time());
 }
 
 }  // namespace
@@ -115,7 +114,8 @@ Result<std::vector<std::string>> restore_backup(const std::string& backup,
 }
 
 std::vector<std::string> review_after_restore(const Cluster& cluster, core::Time now) {
-  const std::time_t taken = cluster.time().time_since_epoch() / core::seconds(1);
+  const std::time_t taken =
+      cluster.calendar().date_of(cluster.time()).time_since_epoch() / core::seconds(1);
   std::vector<std::string> lines{fmt::format(
       "The state is that of {:%F %T} UTC. Later jobs, transfers and tokens are lost, and "
       "agents that joined later must join again.",

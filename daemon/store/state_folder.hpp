@@ -14,6 +14,7 @@ namespace nexa::daemon {
 ///   facts.jsonl    the event log, which is authoritative
 ///   log/           its closed segments, until they are archived
 ///   identity       see `was_restored`
+///   clock          see `EventClock`
 ///   lease/         see `Lease`; only if there is a standby
 ///   ledger.jsonl   the ledger, derived from it
 ///   snapshot       the live state after some event
@@ -41,6 +42,7 @@ class StateFolder {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string facts() const { return path_ + "/facts.jsonl"; }
   [[nodiscard]] std::string identity() const { return path_ + "/identity"; }
+  [[nodiscard]] std::string clock_mark() const { return path_ + "/clock"; }
   [[nodiscard]] std::string leases() const { return path_ + "/lease"; }
   [[nodiscard]] std::string ledger() const { return path_ + "/ledger.jsonl"; }
   [[nodiscard]] std::string snapshot() const { return path_ + "/snapshot"; }

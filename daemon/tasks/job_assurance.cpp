@@ -102,10 +102,10 @@ std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job) {
   return parts;
 }
 
-void add_assurance(nlohmann::ordered_json& json, const JobRecord& job) {
+void add_assurance(nlohmann::ordered_json& json, const JobRecord& job, const Calendar& calendar) {
   if (!job.decided) return;
   json["assurance"] = verify::assurance_json(assurance_of(job, job.canonical()));
-  if (const auto time = replaced_at(job)) json["replaced_us"] = time->time_since_epoch().count();
+  if (const auto time = replaced_at(job)) json["replaced_us"] = calendar.date_us(*time);
 }
 
 }  // namespace nexa::daemon

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/model/assurance.hpp"
+#include "daemon/state/calendar.hpp"
 #include "daemon/state/job_record.hpp"
 #include "verify/attest/statement.hpp"
 
@@ -19,6 +20,6 @@ core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica);
 std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job);
 
 /// Adds `assurance` and `replaced_us?` to a response or an event about a decided job.
-void add_assurance(nlohmann::ordered_json& json, const JobRecord& job);
+void add_assurance(nlohmann::ordered_json& json, const JobRecord& job, const Calendar& calendar);
 
 }  // namespace nexa::daemon

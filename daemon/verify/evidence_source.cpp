@@ -97,7 +97,8 @@ Result<EvidenceSource> EvidenceSource::collect(EventSink& events, const Keys& ke
   evidence.contract_digest = job.plan.contract_digest;
   evidence.policy = base::sha256(events.cluster().setup_text().file);
   // Of two signed verdicts the later one counts.
-  evidence.decided = job.revisions.empty() ? job.decided->time : job.revisions.back().time;
+  evidence.decided = events.cluster().calendar().date_of(
+      job.revisions.empty() ? job.decided->time : job.revisions.back().time);
   evidence.assurance = assurance_of(job, job.canonical());
   evidence.rule = job.decided->rule;
   const ReplicaRecord& canonical = *job.find(job.canonical());

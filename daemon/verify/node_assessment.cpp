@@ -22,9 +22,9 @@ using validator::Evidence;
 constexpr std::string_view breaker_notice =
     "the circuit breaker of its tier is open, so it keeps working with replication";
 
-std::string penalty_text(const validator::Quarantine& quarantine) {
+std::string penalty_text(const Cluster& cluster, const validator::Quarantine& quarantine) {
   if (quarantine.why == validator::QuarantineReason::expelled) return "expelled";
-  return "quarantined until " + until_text(quarantine.until);
+  return "quarantined until " + until_text(cluster.calendar().confirmed_date_of(quarantine.until));
 }
 
 /// The first finding gives the status.
@@ -37,8 +37,8 @@ void add_finding(Assessment& found, std::string_view status, std::string_view te
   found.evidence += text;
 }
 
-void assess_penalty(const NodeRecord& node, const validator::NodeStanding& standing,
-                    Assessment& found) {
+void assess_penalty(const Cluster& cluster, const NodeRecord& node,
+                    const validator::NodeStanding& standing, Assessment& found) {
   const validator::Loss& fault = standing.attribution.fault;
   if (fault.evidence != Evidence::none && (node.quarantine || standing.attribution.spared)) {
     add_finding(found, "faulty", evidence_text(fault.evidence, fault.job));
@@ -48,7 +48,7 @@ void assess_penalty(const NodeRecord& node, const validator::NodeStanding& stand
                             to_text(node.quarantine->why), standing.strikes.size()));
   }
   if (node.quarantine) {
-    add_finding(found, "penalized", penalty_text(*node.quarantine));
+    add_finding(found, "penalized", penalty_text(cluster, *node.quarantine));
   } else if (standing.attribution.spared) {
     add_finding(found, "faulty", breaker_notice);
   }
@@ -140,7 +140,7 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
   const validator::AttributionStanding& known = standing.attribution;
   Assessment found;
   found.breaker_open = known.spared && !node.quarantine;
-  assess_penalty(node, standing, found);
+  assess_penalty(cluster, node, standing, found);
   if (known.suspect && found.evidence.empty()) {
     if (!known.losses.empty()) {
       const validator::Loss& last = known.losses.back();
@@ -176,9 +176,9 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
   return found;
 }
 
-std::string until_text(core::Time time) {
+std::string until_text(core::Time date) {
   return base::utc_text(
-      core::Time{std::chrono::ceil<std::chrono::seconds>(time.time_since_epoch())});
+      core::Time{std::chrono::ceil<std::chrono::seconds>(date.time_since_epoch())});
 }
 
 Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::string& viewer) {
@@ -189,7 +189,7 @@ Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::
   if (const core::Time wrong =
           found.evidence.empty() ? core::never : first_wrong_result(cluster, node);
       wrong != core::never)
-    json["assessment"]["wrong_since_us"] = wrong.time_since_epoch().count();
+    json["assessment"]["wrong_since_us"] = cluster.calendar().date_us(wrong);
   const NodeScreening& screening = node.screening;
   json["controls"] = {{"passed", screening.passed},
                       {"failed", screening.failed},
@@ -204,21 +204,21 @@ Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::
         {"evidence", estimate_text(cluster, node)}};
   }
   if (screening.last_clean != core::Time{}) {
-    json["controls"]["last_clean_us"] = screening.last_clean.time_since_epoch().count();
+    json["controls"]["last_clean_us"] = cluster.calendar().date_us(screening.last_clean);
   }
   if (screening.last_fault != core::Time{}) {
-    json["controls"]["last_fault_us"] = screening.last_fault.time_since_epoch().count();
-    json["controls"]["doubted_since_us"] = screening.doubted_since.time_since_epoch().count();
+    json["controls"]["last_fault_us"] = cluster.calendar().date_us(screening.last_fault);
+    json["controls"]["doubted_since_us"] = cluster.calendar().date_us(screening.doubted_since);
   }
   if (screening.fence.stage != FenceStage::none) {
     json["fence"] = {
         {"stage", fence_stage_names.at(static_cast<std::size_t>(screening.fence.stage))},
-        {"since_us", screening.fence.since.time_since_epoch().count()},
+        {"since_us", cluster.calendar().date_us(screening.fence.since)},
         {"job", screening.fence.evidence.value},
         {"reason", screening.fence.reason}};
   }
   if (screening.pardon) {
-    json["pardon"] = {{"time_us", screening.pardon->time.time_since_epoch().count()},
+    json["pardon"] = {{"time_us", cluster.calendar().date_us(screening.pardon->time)},
                       {"by", screening.pardon->by},
                       {"reason", screening.pardon->reason},
                       {"refund", base::to_text(screening.pardon->refund)}};
@@ -231,7 +231,7 @@ Json tests_json(const Cluster& cluster, const NodeRecord& node) {
   for (const auto& [name, record] : cluster.controls().tests.of(node.id)) {
     Json& row = tests.emplace_back(protocol::test_row(record.last.result));
     row["job"] = record.last.job.value;
-    row["time_us"] = record.last.time.time_since_epoch().count();
+    row["time_us"] = cluster.calendar().date_us(record.last.time);
     if (record.accuses()) row["accusation"] = accusation_text(record);
   }
   return tests;

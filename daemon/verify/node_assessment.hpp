@@ -26,7 +26,7 @@ nlohmann::ordered_json assessment_json(const Cluster& cluster, const NodeRecord&
                                        const std::string& viewer);
 
 /// The time in UTC, rounded up to a second.
-std::string until_text(core::Time time);
+std::string until_text(core::Time date);
 
 /// The wrong results, crashes and slowness behind a node's estimate.
 std::string estimate_text(const Cluster& cluster, const NodeRecord& node);

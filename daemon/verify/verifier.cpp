@@ -60,7 +60,9 @@ Result<std::string> local_comparator(const std::string& text, const core::JobDes
 }
 
 NativeRunFacts facts_of_run(const Cluster& cluster, const ReplicaRecord& replica) {
-  const auto unix_time = [](core::Time time) { return time.time_since_epoch() / core::seconds(1); };
+  const auto unix_time = [&](core::Time time) {
+    return cluster.calendar().date_of(time).time_since_epoch() / core::seconds(1);
+  };
   NativeRunFacts run{.hosts = {cluster.nodes()[replica.node.value].node.name},
                      .begin_s = unix_time(replica.started),
                      .end_s = unix_time(replica.left.value_or(replica.started)),
@@ -101,6 +103,7 @@ Verifier::Verifier(base::Poller& poller, EventSink& events, const Keys& keys,
                  }) {}
 
 void Verifier::resume(core::Duration upload_timeout) {
+  upload_timeout_ = upload_timeout;
   for (const auto& [id, job] : events_.cluster().jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
       if (replica.phase != ReplicaPhase::ended) to_reveal_.insert(id);
@@ -147,7 +150,14 @@ void Verifier::reveal_if_closed(core::JobId id) {
     const auto time = job->results_open_at();
     if (!time) return;
     core::Time& due = open_at_[id];
+    const Outages& outages = events_.cluster().outages();
+    const auto waits_for_nexad = [&](const ReplicaRecord& replica) {
+      return replica.phase == ReplicaPhase::on_node && is_remote(events_.cluster(), replica) &&
+             replica.started <= outages.latest(events_.now());
+    };
     due = std::max(due, *time);
+    if (std::ranges::any_of(replicas, waits_for_nexad))
+      due = std::max(due, outages.latest(events_.now()) + upload_timeout_);
     if (due > events_.now()) return;
   }
   open_at_.erase(id);

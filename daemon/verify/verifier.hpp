@@ -45,6 +45,7 @@ class Verifier {
   std::map<core::JobId, core::Time> open_at_;  ///< results, though other replicas compute
   std::map<core::JobId, core::Time> examine_again_;
   std::map<core::JobId, int> examinations_failed_;  ///< in a row
+  core::Duration upload_timeout_{};
 };
 
 }  // namespace nexa::daemon

@@ -21,6 +21,10 @@ Engine::Engine(Engine&&) noexcept = default;
 Engine& Engine::operator=(Engine&&) noexcept = default;
 Engine::~Engine() = default;
 
+const PolicySet& Engine::policies() const {
+  return state_->policies;
+}
+
 void Engine::apply(const Event& event) {
   std::visit([&](const auto& fact) { apply(fact, event.time); }, event.fact);
 }

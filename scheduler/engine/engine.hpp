@@ -71,6 +71,7 @@ class Engine {
   /// Whether nothing runs on a node, so that it may be removed. Costs O(log nodes).
   [[nodiscard]] bool is_idle(core::NodeId node) const;
 
+  [[nodiscard]] const PolicySet& policies() const;
   /// In no particular order.
   [[nodiscard]] std::vector<core::JobId> waiting_jobs() const;
   /// Changes `PolicySet::tier_ranks`. Reservations are made again.

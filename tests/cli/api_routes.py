@@ -12,7 +12,8 @@ FOR_EVERYBODY = {"metrics", "hello", "event.follow", "input.put", "job.submit", 
                  "node.list", "node.show", "node.statistics", "credit.transfer", "bounty.list",
                  "sponsor.list", "leaderboard", "dispute.list", "ledger.checkpoint",
                  "ledger.consistency", "token.list", "overview", "node.reputation", "session.link",
-                 "session.close", "check.list", "check.report", "input.find", "workflow.submit"}
+                 "session.close", "check.list", "check.report", "input.find", "workflow.submit",
+                 "health.list"}
 
 
 class Routes(ApiTest):
@@ -64,7 +65,7 @@ class Routes(ApiTest):
             "node.register": ({}, spare.registration), "node.show": (node, None),
             "node.statistics": (node, None), "node.withdraw": (node, None),
             "node.reputation": (node, None), "node.offer": (node, {"price": "0.1"}),
-            "session.link": ({}, {}), "session.close": ({}, None),
+            "clock.confirm": ({}, {}), "session.link": ({}, {}), "session.close": ({}, None),
             "session.open": ({}, {"code": alice.request("POST", "/sign-in-links")["code"]}),
             "node.availability": ({"node": "spare"}, {"paused": True}),
             "node.revoke": ({"node": "spare"}, None), "node.drain": ({"node": "spare"}, {}),

@@ -153,6 +153,7 @@ class DaemonTest(common.CommandTest):
         """Commands that speak to a daemon speak to this one."""
         with_socket = words[0] in ("submit", "queue", "explain", "cancel", "job", "node",
                                    "credit", "dispute", "wait")
+        with_socket |= words[:2] in (("cluster", "health"), ("cluster", "clock"))
         extra = ["--socket", self.socket] if with_socket else []
         return super().nexa(*words, *extra, **options)
 
@@ -161,6 +162,11 @@ class DaemonTest(common.CommandTest):
         self.submitted = getattr(self, "submitted", 0) + 1
         path = self.write(f"job-{self.submitted}.yaml", text)
         return int(self.succeeds("submit", path, "--parsable", *words))
+
+    def health(self):
+        """The conditions by name."""
+        listed = json.loads(self.nexa("cluster", "health", "--json").stdout)["conditions"]
+        return {condition["name"]: condition for condition in listed}
 
     def state_of(self, job):
         return self.document("job", "show", job)["state"]

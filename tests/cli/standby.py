@@ -9,7 +9,6 @@ import subprocess
 import threading
 import time
 import unittest
-from contextlib import suppress
 from http.client import HTTPException
 
 from agent_lab import MESH, OFFSITE_JOB, Agent, has_namespaces
@@ -66,15 +65,24 @@ class Standby(Http, DaemonTest):
         self.first.start(**options).leads()
         self.second.start().says("standing by")
 
-    def load(self, token, jobs, payees, ended):
-        """Notes what is acknowledged. A request in progress may or may not count."""
+    def load(self, token, jobs, payees, failures, ended):
+        """By turns with the command and with the Python client."""
         client = nexapod.Client(self.url, token)
-        while not ended.wait(0.25):
+        while not ended.wait(0.2):
             name = f"n{time.monotonic_ns()}"
-            with suppress(OSError, HTTPException):
-                jobs[client.submit({**OFFSITE_JOB, "name": name})[0]] = name
-                client.request("POST", "/credits/transfers", {"to": name, "amount": "1"})
+            job = {**OFFSITE_JOB, "name": name}
+            try:
+                if len(payees) % 2:
+                    jobs[client.submit(job)[0]] = name
+                    client.request("POST", "/credits/transfers", {"to": name, "amount": "1"})
+                else:
+                    remote = ("--server", self.url, "--token", token)
+                    path = self.write(f"{name}.yaml", json.dumps(job))
+                    jobs[int(self.succeeds(*remote, "submit", path, "--parsable"))] = name
+                    self.succeeds(*remote, "credit", "transfer", name, 1)
                 payees.append(name)
+            except (AssertionError, OSError, HTTPException, nexapod.ApiError) as error:
+                failures.append(error)
 
     def test_takeovers_under_load_lose_nothing(self):
         self.start_both()
@@ -84,9 +92,12 @@ class Standby(Http, DaemonTest):
         self.write("job.yaml", json.dumps({**OFFSITE_JOB, "script": f"{gate}; echo > out.txt"}))
         waiter = self.start("--server", self.url, "--token", token, "submit", "job.yaml", "--wait")
         wait_until(lambda: any(agent.executors() for agent in agents))
-        thread = threading.Thread(target=self.load, args=[token, jobs, payees, ended])
-        thread.start()
-        self.addCleanup(thread.join)
+        failures = []
+        threads = [threading.Thread(target=self.load, args=[token, jobs, payees, failures, ended])
+                   for _ in range(2)]
+        for thread in threads:
+            thread.start()
+            self.addCleanup(thread.join)
         self.addCleanup(ended.set)
         leader, standby, longest = self.first, self.second, 0
         for takeover in range(int(os.environ.get("NEXA_TAKEOVERS", "2"))):
@@ -101,14 +112,16 @@ class Standby(Http, DaemonTest):
             self.assertEqual(leader.process.wait(60), -signal.SIGKILL)
             leader, standby = standby, leader.start().says("standing by")
         ended.set()
-        thread.join()
+        for thread in threads:
+            thread.join()
+        self.assertEqual(failures, [])
         print(f"longest takeover {longest:.1f} s, {len(jobs)} jobs, {len(payees)} transfers")
 
         said = waiter.communicate(timeout=120)
         self.assertEqual(waiter.returncode, 0, said)
         self.assertEqual(set(self.wait_for(jobs).values()), {"accepted"})
         listed = {job["job"]: job["name"] for job in self.document("queue", "--all")["jobs"]}
-        self.assertEqual({job: listed[job] for job in jobs}, jobs)
+        self.assertEqual({job: name for job, name in listed.items() if name != "sample"}, jobs)
         for agent in agents:
             self.assertEqual(self.node(agent.name)["state"], "up")
         standby.kill()

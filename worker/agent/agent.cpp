@@ -234,6 +234,7 @@ class Agent {
     heartbeat.resting = heartbeat.rest != protocol::Rest::unknown;
     heartbeat.leaving = is_leaving;
     heartbeat.unpacks = true;
+    heartbeat.process = process_;
     heartbeat.host_class =
         config_.host_class.empty() ? formats::detect_host_class() : config_.host_class;
     heartbeat.waits =
@@ -338,6 +339,7 @@ class Agent {
   bool has_new_server_ = false;
   const std::atomic<bool>& stop_;
   std::optional<core::Digest> head_;
+  std::string process_ = core::to_hex(base::random_digest()).substr(0, 16);
   Assignment assignment_;
   std::uint64_t results_ = 0;  ///< the counts of the context at the last heartbeat
   std::uint64_t returns_ = 0;

@@ -7,6 +7,7 @@ import hashlib
 import http.client
 import ipaddress
 import json
+import secrets
 import ssl
 import time
 from collections.abc import Iterator, Mapping
@@ -82,6 +83,7 @@ class Transport:
             fingerprint = _pin(bytes.fromhex(parts[3]))
         self._token, self._timeout = token, timeout
         self._fingerprint = "" if fingerprint == "none" else fingerprint
+        self._knows_keys: bool | None = None  # nexad does; None until it was asked
 
     def _connect(self) -> http.client.HTTPConnection:
         """To the first server that answers. With several, it waits for a takeover."""
@@ -121,6 +123,37 @@ class Transport:
                     f"the server's key is {found}, not {self._fingerprint}")
         return connection
 
+    def _idempotency_header(self) -> dict[str, str]:
+        """Empty for a nexad up to 0.3.0, which would execute a repeated request twice."""
+        if self._knows_keys is None:
+            with self.open("GET", "/info") as response:
+                self._knows_keys = json.load(response).get("idempotency_keys", False)
+        return {"Idempotency-Key": secrets.token_hex(16)} if self._knows_keys else {}
+
+    def _send(self, method: str, target: str, body: bytes | BinaryIO | None,
+              headers: Mapping[str, str],
+              may_repeat: bool) -> tuple[http.client.HTTPConnection, http.client.HTTPResponse]:
+        """Repeats a request whose response was lost, for as long as a takeover may take."""
+        end = None
+        while True:
+            connection = None
+            try:
+                connection = self._connect()
+                if body is not None and not isinstance(body, bytes):
+                    body.seek(0)
+                prefix = self._servers[0].path.rstrip("/")
+                connection.request(method, prefix + target, body, headers)
+                return connection, connection.getresponse()
+            except (OSError, http.client.HTTPException) as error:
+                if connection is not None:
+                    connection.close()
+                    end = end or time.monotonic() + LONGEST_TAKEOVER
+                is_final = not may_repeat or isinstance(error, ssl.SSLCertVerificationError)
+                if is_final or end is None or time.monotonic() > end:
+                    raise
+            self._servers = self._servers[1:] + self._servers[:1]
+            time.sleep(0.2)
+
     @contextmanager
     def open(self, method: str, path: str, query: Mapping[str, Any] | None = None,
              body: bytes | BinaryIO | None = None,
@@ -128,15 +161,14 @@ class Transport:
         """A successful response. It waits while nexad is busy. Raises `ApiError`."""
         values = {name: json.dumps(value) if isinstance(value, bool) else value
                   for name, value in (query or {}).items() if value is not None}
+        key = {} if method == "GET" or path == "/wait" else self._idempotency_header()
+        sent = {"Authorization": f"Bearer {self._token}", **key, **(headers or {})}
+        may_repeat = bool(key) or (method == "GET" and len(self._servers) > 1)
         for waits in range(MOST_WAITS + 1):
-            connection = self._connect()
-            target = f"{self._servers[0].path.rstrip('/')}/api/v1{path}?{urlencode(values)}"
+            connection, response = self._send(method, f"/api/v1{path}?{urlencode(values)}", body,
+                                              sent, may_repeat)
             try:
-                if body is not None and not isinstance(body, bytes):
-                    body.seek(0)
-                connection.request(method, target, body,
-                                   {"Authorization": f"Bearer {self._token}", **(headers or {})})
-                with connection.getresponse() as response:
+                with response:
                     if response.status // 100 == 2:
                         yield response
                         return
@@ -145,9 +177,10 @@ class Transport:
             finally:
                 connection.close()
             is_busy = response.status == 503 and bool(response.getheader("Retry-After"))
-            if response.status in (502, 504) and len(self._servers) > 1:  # from a proxy
+            is_busy |= response.status == 503 and problem.get("pointer") == "/idempotency_key"
+            if response.status in (502, 504) and may_repeat:  # from a proxy
                 self._servers = self._servers[1:] + self._servers[:1]
-                is_busy = method == "GET" and waits < LONGEST_TAKEOVER
+                is_busy = waits < LONGEST_TAKEOVER
             if not (response.status == 429 or is_busy) or waits == MOST_WAITS:
                 raise ApiError(problem)
             time.sleep(1)

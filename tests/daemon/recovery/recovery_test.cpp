@@ -1,6 +1,6 @@
 // nexad's logic in a seeded simulation, with honest agents that sleep, fill their disks and lose
-// connections, and with crashes, full disks, restores and takeovers. $NEXA_SEEDS=FIRST,COUNT
-// chooses other seeds.
+// connections or leave, and with crashes, stalls, full disks, wrong clocks, lost responses,
+// restores and takeovers. $NEXA_SEEDS=FIRST,COUNT chooses other seeds.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -14,6 +14,7 @@
 #include "tests/base/scratch.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 #include "tests/daemon/recovery/simulated_agent.hpp"
+#include "tests/daemon/recovery/simulated_client.hpp"
 
 namespace nexa::daemon::recovery {
 namespace {
@@ -45,6 +46,7 @@ class World {
         "{policy: arbitrated, target_nresults: 2, min_quorum: 2, trusted_tier: hpc}",
         "{policy: arbitrated, min_quorum: 2, trusted_tier: hpc, delay_bound: 15m}"};
     validation_ = rules.at(seed % rules.size());
+    clock_.has_ntp = below(2) == 0;
     for (std::uint64_t count = 3 + below(4); agents_.size() < count;) {
       agents_.push_back(
           {.name = 'a' + std::to_string(agents_.size()), .ignores_nonces = below(4) == 0});
@@ -56,15 +58,26 @@ class World {
     for (std::uint64_t count = 0; count < turns && !::testing::Test::HasFailure(); ++count) {
       if (below(12) == 0) trouble_agent();
       if (nexad_ && below(25) == 0) trouble_nexad();
+      if (nexad_ && below(50) == 0) trouble_machine();
       step(true);
     }
     // The faults end.
-    for (SimulatedAgent& agent : agents_)
-      agent.asleep_until = agent.cut_off_until = agent.full_until = now_;
+    for (SimulatedAgent& agent : agents_) {
+      if (agent.asleep_until != core::never)
+        agent.asleep_until = agent.cut_off_until = agent.full_until = now_;
+    }
+    // A job that has failed on all agents but one that has left waits for it, or for new ones.
+    const auto has_left = [](const SimulatedAgent& one) { return one.asleep_until == core::never; };
+    if (std::ranges::any_of(agents_, has_left)) {
+      for (const char* const name : {"new0", "new1"}) agents_.push_back({.name = name});
+    }
+    no_room_until_ = wrong_clock_until_ = now_;
     stop(core::seconds(1));
     for (int count = 0;
          count < 2000 && !(nexad_ && open_jobs() == 0) && !::testing::Test::HasFailure(); ++count)
       step(false);
+    if (!::testing::Test::HasFailure()) check_dates();
+    if (!::testing::Test::HasFailure()) check_finality();
     if (!::testing::Test::HasFailure()) check_end();
   }
 
@@ -82,6 +95,12 @@ class World {
 
   void trouble_agent() {
     SimulatedAgent& agent = agents_[below(agents_.size())];
+    if (agent.asleep_until == core::never) return;
+    if (below(10) == 0) {
+      ++counts_["departures"];
+      agent.asleep_until = core::never;
+      return;
+    }
     const std::array troubles{&agent.asleep_until, &agent.cut_off_until, &agent.full_until};
     *troubles.at(below(troubles.size())) = now_ + a_while();
   }
@@ -99,9 +118,26 @@ class World {
     if (what >= 5) backup_&& below(3) != 0 ? restore() : back_up();
   }
 
+  void trouble_machine() {
+    const std::uint64_t what = below(3);
+    if (what == 0) {
+      ++counts_["wrong clocks"];
+      clock_.error = (below(2) == 0 ? 1 : -1) * core::seconds(std::int64_t{7200} << below(14));
+      wrong_clock_until_ = now_ + a_while();
+    } else if (what == 1) {
+      ++counts_["shortages"];
+      no_room_until_ = now_ + a_while();
+    } else {
+      ++counts_["stalls"];
+      pass(a_while());
+      for (SimulatedAgent& agent : agents_) agent.idle_since = now_;
+    }
+  }
+
   void stop(core::Duration down) {
     nexad_.reset();
     pass(down);
+    if (below(2) == 0) clock_.reboot();
   }
 
   void crash(const char* kind) {
@@ -155,15 +191,16 @@ class World {
 
   void pass(core::Duration time) {
     now_ += time;
+    if (now_ >= wrong_clock_until_) clock_.error = {};
     for (SimulatedAgent& agent : agents_) {
       agent.run_for(time, now_);
-      if (!nexad_) agent.idle_since = now_;
+      if (!nexad_ || now_ - time < no_room_until_) agent.idle_since = now_;
     }
   }
 
   void start(bool has_faults) {
     ++term_;
-    nexad_ = std::make_unique<SimulatedNexad>(now_, term_);
+    nexad_ = std::make_unique<SimulatedNexad>(clock_, no_room_until_, term_);
     if (has_faults && below(8) == 0) nexad_->disk.fail_after(static_cast<std::uint32_t>(below(40)));
     const auto opened = nexad_->open(state(), validation_, is_successor_);
     if (opened) return check_acknowledged();
@@ -177,6 +214,7 @@ class World {
     if (!nexad_) start(has_faults);
     if (!nexad_ || ::testing::Test::HasFailure()) return;
     if (frozen_ && below(10) == 0) thaw();
+    nexad_->events->watch().look();
     Acknowledged asked;
     std::vector<SimulatedAgent*> callers;
     for (SimulatedAgent& agent : agents_) {
@@ -184,6 +222,7 @@ class World {
       if (agent.call(*nexad_, now_)) callers.push_back(&agent);
     }
     if (has_faults) serve_clients(asked);
+    repeat_transfer(asked);
     if (!nexad_->settle()) return crash("full disks");
     for (SimulatedAgent* const agent : callers) agent->follow(*nexad_);
     for (const auto& [id, name] : asked.jobs) {
@@ -191,7 +230,13 @@ class World {
           << "job ID " << id.value << " is reused";
     }
     acknowledged_.jobs.merge(asked.jobs);
-    acknowledged_.payees.merge(asked.payees);
+    if (!asked.payees.empty() && has_faults && below(3) == 0) {
+      ++counts_["lost responses"];
+    } else if (!asked.payees.empty()) {
+      acknowledged_.payees.merge(asked.payees);
+      unanswered_payee_.clear();
+    }
+    check_token();
     check_no_penalty();
     check_no_idle_agent();
   }
@@ -217,11 +262,22 @@ class World {
       ASSERT_TRUE(done) << done.error().message;
       asked.jobs[id] = job.name;
     }
-    if (below(20) == 0) {
-      const std::string payee = "payee-" + std::to_string(draws_);
-      ASSERT_TRUE(nexad_->events->tell(CreditTransferred{"u0", payee, core::Credits::whole(1)}));
-      asked.payees.insert(payee);
+    if (unanswered_payee_.empty() && below(20) == 0)
+      unanswered_payee_ = "payee-" + std::to_string(draws_);
+  }
+
+  /// Until its response arrives.
+  void repeat_transfer(Acknowledged& asked) {
+    if (unanswered_payee_.empty()) return;
+    if (transfer_once(*nexad_, unanswered_payee_)) {
+      asked.payees.insert(unanswered_payee_);
+      return;
     }
+    // A crash has torn the call's events, so nexad cannot tell.
+    ++counts_["torn calls"];
+    const auto paid = account("user:" + std::exchange(unanswered_payee_, {}));
+    const core::Credits once = welcome_credits + core::Credits::whole(1);
+    ASSERT_TRUE(!paid || paid->credits_posted == static_cast<ledger::Amount>(once.micro()));
   }
 
   // --- what must hold
@@ -254,6 +310,42 @@ class World {
     ASSERT_FALSE(account("user:ghost")) << "a former leader has changed the state";
   }
 
+  /// The token outlasts the simulation, unless a wrong clock is believed.
+  void check_token() {
+    EventSink& events = *nexad_->events;
+    if (!nexad_->cluster().tokens().contains("token")) {
+      TokenRecord token;
+      token.expires = events.now() + core::seconds(std::int64_t{20} * 86'400);
+      ASSERT_TRUE(events.tell(TokenCreated{"token", token}));
+    }
+    ASSERT_GT(nexad_->cluster().tokens().at("token").expires, events.now());
+  }
+
+  void check_dates() {
+    EventSink& events = *nexad_->events;
+    const Calendar& calendar = nexad_->cluster().calendar();
+    if (calendar.is_doubted()) {
+      ASSERT_FALSE(clock_.has_ntp);
+      ASSERT_TRUE(events.tell(events.clock().confirm(ClockSource::administrator, true)));
+    }
+    EXPECT_LE(std::chrono::abs(events.date() - now_), core::seconds(1));
+    nexad_->cluster().for_each_job([&](const JobRecord& job) {
+      EXPECT_LE(calendar.date_of(job.submitted), now_ + core::seconds(1)) << job.id.value;
+      EXPECT_GE(calendar.date_of(job.submitted), SimulatedClock().now) << job.id.value;
+    });
+    ASSERT_TRUE(events.commit());
+  }
+
+  /// Also the jobs of agents that have left.
+  void check_finality() {
+    nexad_.reset();
+    pass(core::seconds(std::int64_t{32} * 86'400));
+    start(false);
+    nexad_->events->snapshot_before_stop();
+    for (const auto& [id, job] : nexad_->cluster().jobs())
+      EXPECT_TRUE(job.control && !job.decided) << "job " << id.value << " is live";
+  }
+
   /// R3.
   void check_no_penalty() {
     for (const NodeRecord& node : nexad_->cluster().nodes()) {
@@ -273,6 +365,7 @@ class World {
       core::Time waits_since = job.submitted;
       for (const ReplicaRecord& replica : job.replicas)
         waits_since = std::max(waits_since, *replica.left);
+      waits_since += now_ - nexad_->events->now();
       for (const SimulatedAgent& agent : agents_) {
         const NodeRecord& node = *nexad_->cluster().find_node(agent.name);
         const bool has_had_it =
@@ -293,7 +386,7 @@ class World {
                           : replica.digest ? "result"
                                            : "open");
     }
-    const auto why = nexad_->cluster().coordinator().explain(job.id, now_);
+    const auto why = nexad_->cluster().coordinator().explain(job.id, nexad_->events->now());
     return text + (why ? scheduler::to_text(*why, now_) : "");
   }
 
@@ -325,7 +418,11 @@ class World {
   std::uint64_t draws_ = 0;
   base::testing::Scratch scratch_;
   std::string validation_;
-  core::Time now_ = core::at_seconds(1'700'000'000);
+  SimulatedClock clock_;
+  core::Time& now_ = clock_.now;
+  core::Time wrong_clock_until_{};
+  core::Time no_room_until_{};
+  std::string unanswered_payee_;
   std::uint64_t term_ = 0;
   bool is_successor_ = false;
   std::vector<SimulatedAgent> agents_;
@@ -349,8 +446,9 @@ TEST(Recovery, NothingIsLostAndNobodyIsPenalized) {
   }
   for (const auto& [name, value] : counts) fmt::print("{} {}\n", value, name);
   if (chosen != nullptr) return;
-  for (const char* const fault : {"crashes", "full disks", "restores", "takeovers"})
-    EXPECT_GT(counts[fault], 3U);
+  for (const char* const fault : {"crashes", "full disks", "restores", "takeovers", "wrong clocks",
+                                  "shortages", "stalls", "lost responses", "departures"})
+    EXPECT_GT(counts[fault], 3U) << fault;
   EXPECT_GT(counts["accepted jobs"], 200U);
 }
 

@@ -18,7 +18,7 @@ struct SimulatedAgent {
 
   std::string name;
   bool ignores_nonces = false;  ///< as release 0.2.0 does
-  core::Time asleep_until{};    ///< nothing runs
+  core::Time asleep_until{};    ///< nothing runs; never: it has left
   core::Time cut_off_until{};   ///< replicas run on
   core::Time full_until{};      ///< of its disk
   core::Time idle_since{};      ///< healthy, in contact and without work
@@ -45,7 +45,7 @@ struct SimulatedAgent {
       const protocol::Ticks ticks{replica.words.anchor(), tick, replica.words.word(tick)};
       heartbeat.replicas.push_back({key, ticks, now < full_until ? "the disk is full" : ""});
       if (running == nullptr || now < full_until || replica.ran < replica.task.run_time) continue;
-      if (!nexad.agents->take_ticks(key, ticks)) continue;
+      if (!nexad.has_room() || !nexad.agents->take_ticks(key, ticks)) continue;
       write_result(nexad.folder_of(key), replica.task);
       nexad.agents->handed_in(key);
     }

@@ -7,12 +7,14 @@
 
 #include "base/crypto/sha256.hpp"
 #include "base/os/read_file.hpp"
+#include "daemon/api/repeated_calls.hpp"
 #include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/executors.hpp"
 #include "daemon/store/fenced_storage.hpp"
 #include "daemon/tasks/task_builder.hpp"
 #include "protocol/control_job.hpp"
 #include "tests/daemon/recovery/simulated_disk.hpp"
+#include "tests/daemon/simulated_clock.hpp"
 #include "worker/result_statement.hpp"
 
 namespace nexa::daemon::recovery {
@@ -58,8 +60,10 @@ welcome: 100000
 validation: )";
 
   /// It leads while `term` keeps its present value.
-  SimulatedNexad(const core::Time& now, const std::uint64_t& term)
-      : now_(now),
+  SimulatedNexad(const SimulatedClock& clock, const core::Time& full_until,
+                 const std::uint64_t& term)
+      : clock_(clock),
+        full_until_(full_until),
         fenced_(
             disk,
             [&term, own = term]() -> core::Result<void> {
@@ -76,7 +80,11 @@ validation: )";
     if (!store) return store.error();
     events.emplace(state, std::move(*store),
                    EventSink::Options{.is_successor = is_successor,
-                                      .clock = [this] { return now_; },
+                                      .clock = &clock_,
+                                      .measure_disk =
+                                          [this] {
+                                            return DiskSpace{{has_room() ? 100U : 0U, 100, 10}, {}};
+                                          },
                                       .secret = base::sha256(validation)});
     if (auto done = events->begin_recovery({.file = setup + validation}, "test"); !done)
       return done;
@@ -89,15 +97,19 @@ validation: )";
     for (const core::ReplicaAttempt& key : replicas_in(ReplicaPhase::on_node)) {
       if (is_on_agent(key)) agents->resume(key);
     }
+    events->watch().begin_serving();
     return events->commit();
   }
+
+  /// For results. The event log has a reserve.
+  [[nodiscard]] bool has_room() const { return clock_.now >= full_until_; }
 
   [[nodiscard]] const Cluster& cluster() const { return events->cluster(); }
 
   /// One turn of the event loop. Responses may be sent once it has succeeded.
   core::Result<void> settle() {
     events->advance();
-    agents->advance(now_);
+    agents->advance(events->now());
     run_trusted_nodes();
     reveal_results();
     while (!cluster().controls().wanted.empty()) {
@@ -133,12 +145,14 @@ validation: )";
   SimulatedDisk disk;
 
  private:
-  const core::Time& now_;
+  const SimulatedClock& clock_;
+  const core::Time& full_until_;
   FencedStorage fenced_;
 
  public:
   std::optional<EventSink> events;
   std::optional<AgentBackend> agents;
+  RepeatedCalls calls;
 
  private:
   [[nodiscard]] bool is_on_agent(const core::ReplicaAttempt& key) const {
@@ -168,7 +182,7 @@ validation: )";
     for (const core::ReplicaAttempt& key : replicas_in(ReplicaPhase::on_node)) {
       if (is_on_agent(key)) continue;
       const SimulatedTask task = task_of(key);
-      const bool is_done = now_ - record_of(key).started >= task.run_time;
+      const bool is_done = events->now() - record_of(key).started >= task.run_time;
       if (is_done) write_result(folder_of(key), task);
       if (is_done || record_of(key).stopped) record_end(*events, key);
     }
@@ -180,7 +194,7 @@ validation: )";
       const bool is_closed =
           std::none_of(job.replicas.begin(), job.replicas.end(),
                        [](const ReplicaRecord& one) { return one.phase == ReplicaPhase::on_node; });
-      if (!is_closed && job.results_open_at().value_or(core::never) > now_) continue;
+      if (!is_closed && job.results_open_at().value_or(core::never) > events->now()) continue;
       const auto read = [&](const char* name) {
         return base::read_file(folder_of(key) + name, 1 << 20).value();
       };

@@ -4,10 +4,18 @@ import { tierToken } from '../../theme.js';
 import { Chart } from '../chart.tsx';
 import { useApi } from '../live.ts';
 import { Facts, Figures, Loaded, type PageProps, Section, Table, Tier } from '../parts.tsx';
-import { credits, timeBetween, words } from '../text.ts';
+import { credits, sentence, timeBetween, words } from '../text.ts';
 import type { Credits, Info } from '../types.ts';
 
+interface Condition {
+  name: string;
+  state: 'ok' | 'warning' | 'problem';
+  found: string;
+  help: string;
+}
+
 interface Cluster {
+  conditions: Condition[];
   queue: { held: number; waiting: number; running: number; oldest_us?: number };
   tiers: { name: string; nodes: Record<string, number>; cores: number; busy: number }[];
   results: { valid: number; invalid: number; errors: number };
@@ -153,11 +161,29 @@ function Totals({ cluster }: { cluster: Cluster }): VNode {
   );
 }
 
+function Health({ conditions }: { conditions: Condition[] }): VNode {
+  return (
+    <>
+      {conditions
+        .filter(({ state }) => state !== 'ok')
+        .map(({ name, state, found, help }) => (
+          <p class="notice" role="status">
+            <strong>
+              {sentence(state)} ({words(name)}):
+            </strong>{' '}
+            {found}. {sentence(help)}.
+          </p>
+        ))}
+    </>
+  );
+}
+
 export function Overview({ info }: PageProps): VNode {
   return (
     <Loaded from={useApi<Cluster>('/overview', { restMs: 2000 })}>
       {(cluster) => (
         <>
+          <Health conditions={cluster.conditions} />
           <Headline cluster={cluster} />
           <Load cluster={cluster} info={info} />
           <Totals cluster={cluster} />
