@@ -16,10 +16,10 @@ from decimal import Decimal
 
 import common
 import daemon_lab
+from clock_lab import DAY, Clock
 
 MIB = 1 << 20
 OWN_MOUNTS = "NEXA_TEST_HAS_OWN_MOUNTS"
-DAY = 86_400
 
 SMALL = "name: small\ntime_limit: 30s\nscript: 'echo 42 > out.txt'\noutputs: [out.txt]\n"
 LARGE = ("name: large\ntime_limit: 30s\nresources: {memory: 64 MiB, disk: 32 MiB}\n"
@@ -27,17 +27,6 @@ LARGE = ("name: large\ntime_limit: 30s\nresources: {memory: 64 MiB, disk: 32 MiB
 
 # A second of a core costs a credit, so that time which nobody computed would be seen.
 DEAR = daemon_lab.FOUR_NODES.replace("rates=3600000,", "rates=3600000000,")
-
-CLOCK = """\
-#include <sys/syscall.h>
-#include <time.h>
-#include <unistd.h>
-int clock_gettime(clockid_t clock, struct timespec *now) {
-  const int status = (int)syscall(SYS_clock_gettime, clock, now);
-  if (status == 0 && clock == CLOCK_REALTIME) now->tv_sec += SHIFT;
-  return status;
-}
-"""
 
 
 def go_into_own_mounts():
@@ -129,13 +118,30 @@ class FullDisk(Machine):
         self.stop_daemon()
         self.check_journals()
 
+    def test_without_inodes_nothing_starts(self):
+        self.start_daemon()
+        room = os.statvfs(self.disk)
+        subprocess.run(["mount", "-o", f"remount,nr_inodes={room.f_files - room.f_ffree + 1}",
+                        self.disk], check=True)
+        daemon_lab.wait_until(lambda: "no inodes left" in self.daemon_log())
+        job = self.submit(SMALL)
+        self.assertIn("no inodes left", self.succeeds("explain", job))
+        self.assertEqual(self.state_of(job), "waiting")
+        subprocess.run(["mount", "-o", "remount,nr_inodes=10000", self.disk], check=True)
+        self.assertEqual(self.wait_for([job]), {job: "accepted"})
+
     def test_what_the_disk_had_no_room_for_is_run_again_at_no_cost(self):
         self.start_daemon()
+        gate = self.new_gate()
+        job = self.submit(LARGE.replace("'head", f"'{gate}; head"))
+        gate.wait_for_replicas(2)
         self.fill(leave=3 * MIB)
-        job = self.submit(LARGE)
-        # Three attempts of both replicas, 5 s apart, would cost 20 credits if they were charged.
+        gate.open()
         daemon_lab.wait_until(lambda: self.daemon.poll() is not None
-                              or self.daemon_log().count("cannot run replica") >= 6)
+                              or self.daemon_log().count("cannot run replica") >= 2)
+        # They would cost 20 credits if this time were charged.
+        began = time.monotonic()
+        daemon_lab.wait_until(lambda: time.monotonic() - began > 10)
         self.make_room()
         self.start_again_if_it_ended()
         self.assertEqual(self.wait_for([job]), {job: "accepted"})
@@ -147,14 +153,14 @@ class FullDisk(Machine):
 
 @unittest.skipUnless(shutil.which("cc"), "there is no compiler for the library that moves a clock")
 class JumpingClock(Machine):
+    def setUp(self):
+        super().setUp()
+        self.clock = Clock(self.folder)
+        self.environment = self.clock.environment
+
     def start_at(self, shift):
         """Starts the daemon with a wall clock that is so many seconds ahead."""
-        source = self.write("clock.c", CLOCK)
-        library = self.folder / f"clock{shift}.so"
-        subprocess.run(["cc", "-shared", "-fPIC", f"-DSHIFT=({shift})", "-o", library, source],
-                       check=True)
-        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-        self.environment = {"LD_PRELOAD": str(library), "ASAN_OPTIONS": sanitizer}
+        self.clock.shift(shift)
         self.start_daemon()
 
     def test_a_daemon_that_starts_again_goes_on_from_what_it_recorded(self):
@@ -173,7 +179,7 @@ class JumpingClock(Machine):
         self.stop_daemon()
         times = [fact["t_us"] for fact in self.recorded()]
         self.assertEqual(times, sorted(times))
-        self.assertGreater(times[-1], (time.time() + DAY - 3600) * 1e6)
+        self.assertAlmostEqual(times[-1] / 1e6, time.time(), delta=3600)
         self.check_journals()
 
 
