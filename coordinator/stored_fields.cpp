@@ -119,7 +119,9 @@ NEXA_STORED(coordinator::PayAccount, overpaid, unchecked, deducted, added, corre
 NEXA_STORED(coordinator::WorkEstimator::Sample, partner, speed_ppm, is_reference);
 NEXA_STORED(coordinator::WorkEstimator::Record, width, median_speed, top_speed, spread_ppm,
             evidence, checks_requested, time_requested, shown, elapsed, samples);
-NEXA_STORED(coordinator::WorkEstimator, nodes_, accounts_, families_, witness_weights_, witnesses_);
+NEXA_STORED(coordinator::WorkEstimator::Newcomers, first, are_several, shown, declared);
+NEXA_STORED(coordinator::WorkEstimator, nodes_, accounts_, newcomers_, families_, witness_weights_,
+            witnesses_);
 NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation, unverified);
 
 NEXA_STORED_BY_HAND(coordinator::Paymaster) {

@@ -104,10 +104,31 @@ core::Duration WorkEstimator::claim_of(const Timing& replica) const {
   if (replica.is_reference) return at_speed(replica.elapsed, replica.declared_speed());
   if (replica.is_on_several_nodes()) return at_speed(replica.elapsed, replica.slowest_speed_ppm);
   const Record* const record = find(replica);
-  return at_speed(replica.elapsed,
-                  record != nullptr && record->median_speed != 0
-                      ? record->median_speed
-                      : speed_ppm(replica.node).value_or(replica.declared_speed()));
+  if (record != nullptr && record->median_speed != 0)
+    return at_speed(replica.elapsed, record->median_speed);
+  const auto speed = speed_ppm(replica.node);
+  return at_speed(replica.elapsed, speed ? *speed : unmeasured_speed(replica));
+}
+
+/// A new name must not clear a low speed, or two slow newcomers would confirm each other's claims.
+std::int64_t WorkEstimator::unmeasured_speed(const Timing& replica) const {
+  const auto found = newcomers_.find(replica.owner);
+  if (found == newcomers_.end()) return replica.declared_speed();
+  const Newcomers& earlier = found->second;
+  const bool has_others = earlier.are_several || earlier.first != replica.node;
+  if (!has_others || earlier.shown >= earlier.declared) return replica.declared_speed();
+  return std::max<std::int64_t>(
+      1, scaled(replica.declared_speed(), earlier.shown.count(), earlier.declared.count()));
+}
+
+void WorkEstimator::note_newcomer(const Timing& own, const Witness& witness) {
+  const Timing& partner = *witness.replica;
+  if (speed_ppm(own.node) || !(partner.is_reference || speed_ppm(partner.node))) return;
+  Newcomers& sums = newcomers_.try_emplace(own.owner, Newcomers{own.node}).first->second;
+  sums.are_several = sums.are_several || sums.first != own.node;
+  add_to(sums.shown, std::min(witness.work, largest_amount) - sums.shown / drawn_memory);
+  add_to(sums.declared, std::min(at_speed(own.elapsed, own.declared_speed()), largest_amount) -
+                            sums.declared / drawn_memory);
 }
 
 core::Duration WorkEstimator::bound_by(const Timing& replica) const {
@@ -231,6 +252,7 @@ void WorkEstimator::compare(std::uint64_t family, std::span<const Timing> replic
       note_drawn(own, {witness.replica, is_late ? agreed : std::max(agreed, witness.work),
                        witness.weight});
     }
+    if (is_one_node) note_newcomer(own, witness);
     if (is_one_node && !own.was_unusual && !knows_better) note_speed(own, witness);
   }
   note_family(families_, family, agreed);

@@ -79,6 +79,14 @@ class WorkEstimator final : public WorkModel {
     core::Duration elapsed{};
     std::vector<Sample> samples{};  ///< the latest comparisons
   };
+  /// An owner's nodes on their results before they were measured.
+  struct Newcomers {
+    core::NodeId first;
+    bool are_several = false;
+    // Fading sums of work, as measured partners have shown it and at the declared speeds.
+    core::Duration shown{};
+    core::Duration declared{};
+  };
   /// What another replica of the job says about its work.
   struct Witness {
     const Timing* replica = nullptr;
@@ -88,16 +96,19 @@ class WorkEstimator final : public WorkModel {
 
   [[nodiscard]] const Record* find(const Timing& replica) const;
   Record& record_of(const Timing& replica);
+  [[nodiscard]] std::int64_t unmeasured_speed(const Timing& replica) const;
   [[nodiscard]] std::int64_t weight_of(const Timing& replica) const;
   [[nodiscard]] Witness witness_for(const Timing& own, std::span<const Timing> replicas) const;
   void note_drawn(const Timing& own, const Witness& witness);
   void correct(const OwnerCores& share, const Timing& own, core::Duration claim,
                const Witness& witness);
+  void note_newcomer(const Timing& own, const Witness& witness);
   void note_spread(const Timing& own, const Witness& witness);
   void note_speed(const Timing& own, const Witness& witness);
 
   std::vector<std::vector<Record>> nodes_;  ///< by ID, then by rising width
   std::map<core::OwnerId, PayAccount> accounts_;
+  std::map<core::OwnerId, Newcomers> newcomers_;
   WorkOfFamilies families_;
   // Fading sums over the witnesses of drawn results.
   std::int64_t witness_weights_ = 0;

@@ -129,6 +129,14 @@ class Economy(common.CommandTest):
                                 economy={"cost": 0.5, "probation_jobs": 0, "registration_fee": 0})
             self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, attacker)
 
+    def test_slow_nodes_that_rejoin_at_once_do_not_confirm_each_other_s_claims(self):
+        for cores, results in ((8, 1), (4, 3)):
+            run = self.simulate(
+                [volunteers("home", 80, 1)], {"jobs": 8000, "load": 0.9, "limit": 8}, 2, credits={},
+                attacker={"cores": cores, "rejoin_after": results, "keeps_owner": True},
+                economy={"cost": 0.2, "probation_jobs": 0, "registration_fee": 0})
+            self.assertLessEqual(run["attack"]["profit_ratio"], 1.05, cores)
+
     def test_the_trusted_tier_runs_a_job_whose_failure_has_used_up_the_other_nodes(self):
         run = self.simulate([volunteers("home", 3, 4, speed=0.1)],
                             {"jobs": 1, "load": 0.1, "mix": [{"slots": 8}]})

@@ -182,8 +182,8 @@ TEST(WorkEstimator, TheOwnersOfASlowReplicaShareItsCorrection) {
   wide.elapsed = seconds(150);
   wide.check_ppm = 500'000;
   estimator.compare(1, std::array{wide, on(0, 100, 8)});
-  EXPECT_EQ(estimator.account_of(core::OwnerId{1})->overpaid, seconds(2 * 50));
-  EXPECT_EQ(estimator.account_of(core::OwnerId{2})->overpaid, seconds(6 * 50));
+  EXPECT_EQ(estimator.account_of(core::OwnerId{1})->overpaid, 2 * seconds(50));
+  EXPECT_EQ(estimator.account_of(core::OwnerId{2})->overpaid, 6 * seconds(50));
   EXPECT_EQ(estimator.pay_unchecked(wide), seconds(100));
   EXPECT_EQ(estimator.account_of(core::OwnerId{2})->overpaid, seconds(0));
 }
