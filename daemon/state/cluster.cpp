@@ -155,49 +155,6 @@ Result<void> Cluster::on(const RulesChanged& fact, core::Time now) {
 
 // --- time
 
-Result<void> Cluster::apply(const ClusterFact& fact, core::Time now) {
-  NEXA_ASSERT(now >= time_, "facts come in the order of their times");
-  time_ = now;
-  effects_.clear();
-  purges_.clear();
-  if (paymaster_) advance(now);
-  const Result<void> done =
-      std::visit([&](const auto& alternative) { return on(alternative, now); }, fact);
-  if (coordinator_) step(now);
-  if (std::holds_alternative<Compacted>(fact)) compact(now);
-  return done;
-}
-
-Result<void> Cluster::on(const Woke& /*fact*/, core::Time /*now*/) {
-  return {};
-}
-
-Result<void> Cluster::on(const SlurmJobsBilled& fact, core::Time now) {
-  return billing_.apply(fact, setup_, nodes_, treasury_, now);
-}
-
-Result<void> Cluster::on(const AccountRestricted& fact, core::Time /*now*/) {
-  return billing_.apply(fact);
-}
-
-Result<void> Cluster::on(const TokenCreated& fact, core::Time now) {
-  return tokens_.apply(fact, now);
-}
-
-Result<void> Cluster::on(const TokenRevoked& fact, core::Time now) {
-  return tokens_.apply(fact, now);
-}
-
-Result<void> Cluster::on(const CallBegun& fact, core::Time now) {
-  answered_calls_.apply(fact, now);
-  return {};
-}
-
-Result<void> Cluster::on(const CallAnswered& fact, core::Time /*now*/) {
-  answered_calls_.apply(fact);
-  return {};
-}
-
 void Cluster::advance(core::Time now) {
   ledger_.expire(now);
   notes_->write(now);
@@ -291,6 +248,18 @@ const NodeRecord* Cluster::find_node(std::string_view name) const {
 
 core::Isolation Cluster::isolation() const {
   return setup_.slurm ? setup_.slurm->isolation.value_or(first_isolation_) : core::Isolation{};
+}
+
+std::vector<coordinator::FormulaWarning> Cluster::formula_warnings() const {
+  return coordinator::formula_warnings(coordinator_->policies(), price_.get(), reward_.get());
+}
+
+bool Cluster::is_welcome(const std::string& user) const {
+  return !treasury_.has_welcomed(user);
+}
+
+Result<ledger::AccountId> Cluster::welcome(const std::string& user, core::Time now) {
+  return treasury_.welcome(user, setup_.welcome, now);
 }
 
 }  // namespace nexa::daemon

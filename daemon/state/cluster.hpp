@@ -108,9 +108,7 @@ class Cluster {
   [[nodiscard]] core::Result<void> check_joining(const AgentJoined& fact, core::Time now) const;
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
-  [[nodiscard]] const std::map<std::string, core::GpuTypeId>& gpu_types() const {
-    return gpu_types_;
-  }
+  [[nodiscard]] const auto& gpu_types() const { return gpu_types_; }
   [[nodiscard]] const ControlState& controls() const { return controls_; }
   [[nodiscard]] const Arrays& arrays() const { return arrays_; }
   [[nodiscard]] const HeldJobs& held() const { return held_; }
@@ -123,9 +121,7 @@ class Cluster {
   [[nodiscard]] const Outages& outages() const { return outages_; }
   [[nodiscard]] const AnsweredCalls& answered_calls() const { return answered_calls_; }
   /// Since the policies were loaded.
-  [[nodiscard]] std::vector<coordinator::FormulaWarning> formula_warnings() const {
-    return coordinator::formula_warnings(coordinator_->policies(), price_.get(), reward_.get());
-  }
+  [[nodiscard]] std::vector<coordinator::FormulaWarning> formula_warnings() const;
   /// The terms on which a job would be paid for now.
   [[nodiscard]] ledger::JobTerms terms_of(const JobPlan& plan, core::JobId id) const;
   /// What the price policy charges for one core hour on a tier.
@@ -149,9 +145,7 @@ class Cluster {
   [[nodiscard]] core::Isolation isolation() const;
   [[nodiscard]] const formats::ClusterText& setup_text() const { return setup_text_; }
   /// Keys that nodes of a Slurm cluster had before, by their names: what they signed stays.
-  [[nodiscard]] const std::multimap<std::string, base::NoteKey>& former_keys() const {
-    return former_keys_;
-  }
+  [[nodiscard]] const auto& former_keys() const { return former_keys_; }
   [[nodiscard]] const TierTable& tiers() const { return tiers_; }
   [[nodiscard]] const tier::RateBook& rates() const { return rates_; }
   [[nodiscard]] const ledger::Ledger& ledger() const { return ledger_; }
@@ -164,9 +158,7 @@ class Cluster {
   [[nodiscard]] std::vector<JobEntry> entries_of(core::JobId job) const;
   [[nodiscard]] core::Time time() const { return time_; }
   /// What somebody who has never submitted a job will be given.
-  [[nodiscard]] bool is_welcome(const std::string& user) const {
-    return !treasury_.has_welcomed(user);
-  }
+  [[nodiscard]] bool is_welcome(const std::string& user) const;
 
   /// Checks every invariant by a recount. For tests and after a recovery.
   void check() const;
@@ -179,6 +171,7 @@ class Cluster {
   /// Decodes `setup_text_`, and creates an empty coordinator, paymaster and ledger for it.
   core::Result<void> create_parts_from_text();
 
+  class Dispatch;
   core::Result<void> on(const Founded& fact, core::Time now);
   core::Result<void> on(const SetupChanged& fact, core::Time now);
   core::Result<void> on(const RulesChanged& fact, core::Time now);
@@ -197,19 +190,13 @@ class Cluster {
   core::Result<void> on(const PardonGranted& fact, core::Time now);
   core::Result<void> on(const NodeFenced& fact, core::Time now);
   core::Result<void> on(const NodeEnrolled& fact, core::Time now);
-  core::Result<void> on(const SlurmJobsBilled& fact, core::Time now);
-  core::Result<void> on(const AccountRestricted& fact, core::Time now);
-  core::Result<void> on(const TokenCreated& fact, core::Time now);
-  core::Result<void> on(const TokenRevoked& fact, core::Time now);
   core::Result<void> on(const ArrayDefined& fact, core::Time now);
-  core::Result<void> on(const WorkflowDefined& fact, core::Time now);
   core::Result<void> on(const InputsStaged& fact, core::Time now);
   core::Result<void> on(const CreditGranted& fact, core::Time now);
   core::Result<void> on(const CreditTransferred& fact, core::Time now);
   core::Result<void> on(const DisputeOpened& fact, core::Time now);
   core::Result<void> on(const JobPurged& fact, core::Time now);
   core::Result<void> on(const Compacted& fact, core::Time now);
-  core::Result<void> on(const Woke& fact, core::Time now);
   core::Result<void> on(const AgentJoined& fact, core::Time now);
   core::Result<void> on(const AgentOffered& fact, core::Time now);
   core::Result<void> on(const AgentSeen& fact, core::Time now);
@@ -220,16 +207,10 @@ class Cluster {
   core::Result<void> on(const JobAssigned& fact, core::Time now);
   core::Result<void> on(const JobRated& fact, core::Time now);
   core::Result<void> on(const HostClassReported& fact, core::Time now);
-  core::Result<void> on(const CheckObserved& fact, core::Time now);
-  core::Result<void> on(const CheckReplicaPlaced& fact, core::Time now);
-  core::Result<void> on(const CheckReplicaEnded& fact, core::Time now);
-  core::Result<void> on(const CheckRepeatAsked& fact, core::Time now);
   core::Result<void> on(const NodesRanked& fact, core::Time now);
   core::Result<void> on(const ClockSet& fact, core::Time now);
   core::Result<void> on(const StorageChanged& fact, core::Time now);
   core::Result<void> on(const Stalled& fact, core::Time now);
-  core::Result<void> on(const CallBegun& fact, core::Time now);
-  core::Result<void> on(const CallAnswered& fact, core::Time now);
   CheckState::Surroundings around_checks(core::Time now);
 
   void on(const scheduler::StartReplica& start, core::Time now);
@@ -305,9 +286,7 @@ class Cluster {
   void keep(FinalJob job);
   [[nodiscard]] const FinalJob* find_final(core::JobId id) const;
 
-  core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now) {
-    return treasury_.welcome(user, setup_.welcome, now);
-  }
+  core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now);
   [[nodiscard]] core::UserId user_number(const std::string& user);
 
   formats::ClusterFile setup_;

@@ -126,11 +126,6 @@ Result<void> Cluster::on(const ArrayDefined& fact, core::Time /*now*/) {
   return {};
 }
 
-Result<void> Cluster::on(const WorkflowDefined& fact, core::Time /*now*/) {
-  arrays_.define(fact);
-  return {};
-}
-
 Result<void> Cluster::on(const InputsStaged& fact, core::Time now) {
   if (!held_.unstaged().contains(fact.job))
     return core::make_error(core::ErrorCode::conflict, "the job does not wait for its inputs");

@@ -137,22 +137,6 @@ Result<void> Cluster::on(const NodesRanked& fact, core::Time now) {
 
 // --- checks
 
-Result<void> Cluster::on(const CheckObserved& fact, core::Time now) {
-  return checks_.apply(fact, around_checks(now));
-}
-
-Result<void> Cluster::on(const CheckReplicaPlaced& fact, core::Time now) {
-  return checks_.apply(fact, around_checks(now));
-}
-
-Result<void> Cluster::on(const CheckReplicaEnded& fact, core::Time now) {
-  return checks_.apply(fact, around_checks(now));
-}
-
-Result<void> Cluster::on(const CheckRepeatAsked& fact, core::Time now) {
-  return checks_.apply(fact, history_, around_checks(now));
-}
-
 CheckState::Surroundings Cluster::around_checks(core::Time now) {
   return {.settings = setup_.checks,
           .nodes = nodes_,
