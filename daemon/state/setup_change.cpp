@@ -5,13 +5,17 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <set>
 #include <vector>
 
 #include "base/text/values.hpp"
 #include "coordinator/price_terms.hpp"
 #include "daemon/state/admission.hpp"
+#include "formats/config/policy_sections.hpp"
+#include "scheduler/placement/node_preference.hpp"
 #include "scheduler/placement/suitability.hpp"
+#include "scheduler/policy_set.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -40,7 +44,7 @@ Result<void> check_fixed_settings(const formats::ClusterFile& own,
 /// A price policy has its rates by position, so a new tier would shift them.
 Result<void> check_rates_stay(const Cluster& cluster, const formats::ClusterFile& next) {
   const auto price = price_policy_of(next);
-  if (price->text != price_policy_of(cluster.setup())->text || next.keys.contains("credits.rates"))
+  if (price->text != price_policy_of(cluster.setup())->text || formats::has_named_rates(next))
     return {};
   for (const std::string& name : cluster.tiers().names()) {
     const auto rank = tier::find_tier(next.catalog, name);
@@ -55,12 +59,21 @@ Result<void> check_rates_stay(const Cluster& cluster, const formats::ClusterFile
   return {};
 }
 
+/// What filters see of a node's past work.
+void add_record(const Cluster& cluster, core::NodeId node, core::NodeSpec& spec) {
+  spec.speed_permille = cluster.coordinator().speed_permille(node);
+  if (const auto standing = cluster.coordinator().validator().standing(node))
+    spec.trust_bucket = static_cast<std::uint8_t>(standing->bucket);
+}
+
 /// All nodes under `next`, with what `check_room` needs. `tiers` gets their numbers.
 Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
                                             const formats::ClusterFile& next, TierTable& tiers) {
   tiers.redefine(next.catalog);
   std::map<std::string_view, std::pair<const core::VirtualNode*, const AgentRecord*>> all;
+  std::map<std::string_view, core::NodeId> ids;
   for (const NodeRecord& node : cluster.nodes()) {
+    ids[node.node.name] = node.id;
     if (!node.agent || !node.removed)
       all[node.node.name] = {&node.as_declared(), node.agent ? &*node.agent : nullptr};
   }
@@ -105,6 +118,10 @@ Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
         .gpu_memory_mib = node.gpu_memory_mib};
     record.spec.price_per_core_hour =
         prices.listed(has_price ? node.price_per_core_hour : core::Credits{});
+    if (const auto id = ids.find(name); id != ids.end())
+      add_record(cluster, id->second, record.spec);
+    if (kind.tier == next.trusted_tier)
+      record.spec.trust_bucket = static_cast<std::uint8_t>(validator::TrustBucket::trusted);
     // An agent that the new rate would price out takes no work.
     record.removed =
         agent != nullptr && !agent->priced_out && agent->offer.price > prices.highest();
@@ -129,6 +146,26 @@ Result<void> check_placeable(std::span<const NodeRecord> nodes, const JobRecord&
   return core::make_error(core::ErrorCode::unsatisfiable, "its cap on prices would be too low");
 }
 
+/// `check_room` on the nodes that the filters of these policies accept.
+Result<void> check_filters(const scheduler::PolicySet& policies, std::span<const NodeRecord> nodes,
+                           const JobRecord& job, const JobPlan& plan) {
+  if (policies.filters.empty()) return {};
+  std::vector<scheduler::NodeClassView> classes;
+  for (const NodeRecord& node : nodes) classes.push_back({node.spec, node.removed ? 0U : 1U});
+  const auto accepted = std::make_unique<bool[]>(nodes.size());
+  std::fill_n(accepted.get(), nodes.size(), true);
+  std::vector<double> scores(nodes.size());
+  scheduler::preference_of(policies)(scheduler::view_of(plan.request), classes,
+                                     {accepted.get(), nodes.size()}, scores);
+  std::vector<NodeRecord> left;
+  for (std::size_t index = 0; index < nodes.size(); ++index) {
+    if (accepted[index]) left.push_back(nodes[index]);
+  }
+  if (check_room(left, job.description, plan)) return {};
+  return core::make_error(core::ErrorCode::unsatisfiable,
+                          "the policy's filter would leave it too few nodes");
+}
+
 }  // namespace
 
 Result<void> check_setup_change(const Cluster& cluster, const formats::ClusterFile& next) {
@@ -151,6 +188,11 @@ Result<void> check_open_jobs(const Cluster& cluster, const formats::ClusterFile&
   TierTable tiers = cluster.tiers();
   const auto nodes = nodes_under(cluster, next, tiers);
   if (!nodes) return nodes.error();
+  auto policies = scheduler::parse_policy_set(next.policy.text);
+  if (!policies) return policies.error();
+  policies->tier_ranks = tiers.ranks();
+  // The engine has already applied an unchanged filter.
+  if (next.policy.text == cluster.setup().policy.text) policies->filters.clear();
   std::vector<std::uint32_t> stranded;
   std::string reason;
   std::set<std::uint32_t> arrays;
@@ -165,7 +207,8 @@ Result<void> check_open_jobs(const Cluster& cluster, const formats::ClusterFile&
     if (job.array_first != 0) arrays.insert(job.array_first);
     JobPlan plan = job.plan;
     plan.request.tiers = mask.value_or(0) & ~tiers.numbers_of(next.trusted_tier);
-    const auto room = mask ? check_placeable(*nodes, job, plan) : mask.error();
+    auto room = mask ? check_placeable(*nodes, job, plan) : mask.error();
+    if (room) room = check_filters(*policies, *nodes, job, plan);
     if (room || !check_placeable(cluster.nodes(), job, job.plan)) continue;
     if (stranded.empty()) reason = room.error().message;
     stranded.push_back(id.value);

@@ -7,6 +7,7 @@
 
 #include "base/text/words.hpp"
 #include "core/assert.hpp"
+#include "formats/config/cluster_file.hpp"
 
 namespace nexa::formats {
 namespace {
@@ -66,6 +67,13 @@ std::string section_yaml(const base::FieldShape& section, const std::string& cha
 KeyPlaces policy_keys(const PolicyText& policy) {
   base::Diagnostics unused;
   return policy.document ? key_places(base::Cursor(*policy.document, unused)) : KeyPlaces{};
+}
+
+bool has_named_rates(const ClusterFile& cluster) {
+  if (!policy_keys(cluster.policy).contains("credits.rates"))
+    return cluster.keys.contains("credits.rates");
+  base::Diagnostics unused;
+  return !check_sections(cluster.policy, unused).rates.empty();
 }
 
 void apply_sections(const PolicyText& policy, ValidationSource& validation, CreditSource& credits,

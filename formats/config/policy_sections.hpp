@@ -17,6 +17,10 @@ namespace nexa::formats {
 /// The keys that the policy's file sets; none for a policy that is no file.
 KeyPlaces policy_keys(const PolicyText& policy);
 
+struct ClusterFile;
+/// Whether the rates in effect were given by the tiers' names, and not by their positions.
+bool has_named_rates(const ClusterFile& cluster);
+
 /// Decodes the policy's sections over these.
 void apply_sections(const PolicyText& policy, ValidationSource& validation, CreditSource& credits,
                     base::Diagnostics& diagnostics);

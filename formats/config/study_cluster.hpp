@@ -2,6 +2,8 @@
 
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "base/yaml/cursor.hpp"
 #include "base/yaml/document.hpp"
@@ -14,6 +16,7 @@ class StudyCluster {
   /// `at` is the file's name in the study. Errors go to its diagnostics.
   static std::optional<StudyCluster> load(const base::Cursor& at);
 
+  [[nodiscard]] const std::vector<std::string>& tiers() const { return tiers_; }
   [[nodiscard]] bool has(std::string_view key) const;
   /// Removes from a scenario what a cluster file could set. Keys for simulations alone stay.
   static void remove_rules(base::YamlNode& scenario, base::YamlDocument& document);
@@ -22,6 +25,7 @@ class StudyCluster {
 
  private:
   std::shared_ptr<const base::YamlDocument> rules_;
+  std::vector<std::string> tiers_;
 };
 
 }  // namespace nexa::formats

@@ -343,7 +343,12 @@ std::map<std::string, std::string> Study::files() const {
 void Study::check(const StudySetting& setting, const StudyBlock& block,
                   base::Diagnostics& diagnostics) const {
   const auto spec = scenario(setting, block, diagnostics);
-  if (spec) check_policy(spec->policy, check_policy_component, diagnostics);
+  if (!spec) return;
+  check_policy(spec->policy, check_policy_component, diagnostics);
+  if (cluster_ && spec->tiers != tiers_) {
+    diagnostics.add(spec->platform.place, "the platform has other tiers than the cluster",
+                    "remove 'tiers' from the platform, so that it takes the cluster's");
+  }
 }
 
 /// Equal runs would be taken for so many proofs.
@@ -439,6 +444,7 @@ core::Result<Study> Study::load(const std::string& file, std::span<const std::st
   }
   if (fields.cluster) study.cluster_ = StudyCluster::load(below("cluster"));
   if (fields.cluster && !study.cluster_) return diagnostics.first_error();
+  if (study.cluster_) study.tiers_ = study.cluster_->tiers();
   fields.baselines ? study.read_baselines(below("baselines"))
                    : study.take_cluster_as_baseline(root);
   study.read_instances(below("training"), first_training_seed, study.training_);

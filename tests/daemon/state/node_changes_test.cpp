@@ -33,9 +33,10 @@ class NodeChanges : public ::testing::Test {
   /// As nexad does it. Returns the error.
   std::string reload() {
     base::Diagnostics diagnostics;
-    const auto next = formats::decode_cluster({file_}, "", tier::default_catalog(), diagnostics);
+    const auto next =
+        formats::decode_cluster({file_, policy_}, "", tier::default_catalog(), diagnostics);
     auto done = next ? check_open_jobs(*cluster_, *next) : next.error();
-    if (done) done = cluster_.tell(SetupChanged{{file_}});
+    if (done) done = cluster_.tell(SetupChanged{{file_, policy_}});
     return done ? "" : done.error().message;
   }
   core::JobId ask(const std::string& tier) {
@@ -93,6 +94,7 @@ class NodeChanges : public ::testing::Test {
                 cluster_->save());
   }
 
+  std::string policy_;
   std::string file_ = own_tiers + settings + R"(
   - {name: a, tier: high, owner: ann, memory: 8 GiB, stake: 10}
   - {name: b, tier: high, owner: bo, memory: 8 GiB, stake: 10}
@@ -151,6 +153,29 @@ TEST_F(NodeChanges, AReloadNeitherStrandsAJobNorShiftsARate) {
   file_ = valid;
   edit("tiers:\n", "tiers:\n" + tier_line("tiny"));
   EXPECT_TRUE(reload().starts_with("at its new position, the tier 'low' would cost 4"));
+}
+
+TEST_F(NodeChanges, RatesByPositionInAPolicyFileAreNotShiftedEither) {
+  file_ += "policy: tuned.yaml\n";
+  policy_ = "credits: {price: 'flat_per_tier:rates=1000000/2000000/3000000', rates: {}}";
+  ASSERT_EQ(reload(), "");
+  edit("tiers:\n", "tiers:\n" + tier_line("tiny"));
+  EXPECT_TRUE(reload().starts_with("at its new position, the tier 'low' would cost 2"));
+}
+
+TEST_F(NodeChanges, AReloadWhoseFilterWouldFailAWaitingJobIsRefused) {
+  ask("high");
+  const core::JobId waiting = ask("high");
+  const std::string valid = file_;
+  for (const char* const formula : {"node_memory >= 512", "trust >= 2", "node_cores / 0 * 0"}) {
+    file_ = valid + "policy: 'easy+formula_filter:value=(" + formula + ")'\n";
+    EXPECT_EQ(reload(),
+              "these open jobs could no longer run: 2 (job 2: the policy's filter would leave it "
+              "too few nodes)");
+  }
+  file_ = valid + "policy: 'easy+formula_filter:value=(node_cores >= 1)'\n";
+  EXPECT_EQ(reload(), "");
+  EXPECT_FALSE(cluster_[waiting].decided);
 }
 
 TEST_F(NodeChanges, AReloadRespectsTheProviderAndTheCapOfAWaitingJob) {
