@@ -2,13 +2,13 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "base/os/atomic_file.hpp"
 #include "base/os/slurm_command.hpp"
+#include "base/os/spare_inputs.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/exit_code.hpp"
@@ -46,8 +46,7 @@ core::Result<formats::SacctOutcomes> outcomes_for(const SuspectsArguments& given
 }
 
 core::Result<void> list_suspects(const SuspectsArguments& given, const GlobalOptions& options) {
-  if (std::error_code ignored; std::filesystem::equivalent(given.file, given.page, ignored))
-    return core::make_error(core::ErrorCode::invalid_argument, "--html would replace the input");
+  if (auto safe = base::check_spares_inputs({given.page}, {&given.file, 1}); !safe) return safe;
   const auto outcomes = outcomes_for(given);
   if (!outcomes) return outcomes.error();
   const SuspectsReport report(*outcomes);

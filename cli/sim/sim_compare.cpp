@@ -10,6 +10,7 @@
 
 #include "base/os/atomic_file.hpp"
 #include "base/os/posix_file.hpp"
+#include "base/os/spare_inputs.hpp"
 #include "base/text/loose_text.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
@@ -88,7 +89,8 @@ int run_comparison(const SimCompareArguments& given, const GlobalOptions& option
     if (!options.quiet) base::print_note("note", note);
   }
   if (!given.report.empty()) {
-    auto written = base::make_folder_of(given.report);
+    auto written = base::check_spares_inputs({given.report}, comparison->inputs);
+    if (written) written = base::make_folder_of(given.report);
     if (written) {
       written = base::write_file(given.report,
                                  experiment::to_page(*comparison, given.flags.command_line));

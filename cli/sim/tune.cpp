@@ -18,6 +18,8 @@
 #include <vector>
 
 #include "base/os/atomic_file.hpp"
+#include "base/os/file_beside.hpp"
+#include "base/os/spare_inputs.hpp"
 #include "base/text/plain_text.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
@@ -214,11 +216,21 @@ bool is_in_future_directory(const std::string& file, const formats::StudyJournal
          !std::filesystem::exists(own, error);
 }
 
+/// The study, its journal and the files that it names.
+std::vector<std::string> inputs_of(const std::string& file, const formats::Study& study,
+                                   const formats::StudyJournal& journal) {
+  std::vector<std::string> inputs{file, journal.path()};
+  for (const auto& [name, digest] : study.files()) inputs.push_back(base::file_beside(file, name));
+  return inputs;
+}
+
 /// What only one process does before any run is made.
 Result<void> begin(const formats::Study& study, formats::StudyJournal& journal,
                    experiment::StudyRuns& runs, const TuneFlags& flags) {
   const formats::JournalHeader header = header_of(study, journal);
   if (auto good = check_journal(journal, header, flags); !good) return good;
+  const std::vector<std::string> inputs = inputs_of(flags.study, study, journal);
+  if (auto safe = base::check_spares_inputs({flags.out, flags.report}, inputs); !safe) return safe;
   for (const std::string& file : {flags.out, flags.report}) {
     if (file.empty() || is_in_future_directory(file, journal)) continue;
     if (auto writable = base::AtomicFile::create(file); !writable) return writable.error();
@@ -335,6 +347,9 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
   base::Diagnostics diagnostics;
   auto known = read_study(flags.study, diagnostics);
   if (!known) return report_errors(diagnostics, options);
+  const std::vector<std::string> inputs = inputs_of(flags.study, known->study, known->journal);
+  if (auto safe = base::check_spares_inputs({flags.out, flags.scenario}, inputs); !safe)
+    return report_error(safe.error(), options);
   experiment::StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted());
   const experiment::StudyOutcome outcome = experiment::conclude(known->study, runs);
   const auto policy = experiment::tuned_policy(known->study, outcome, flags.point);

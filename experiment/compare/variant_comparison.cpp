@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstring>
 #include <functional>
+#include <iterator>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -102,23 +103,27 @@ NamedMetrics metrics_of(const simulator::SimulationResult& result) {
 struct RunSample {
   NamedMetrics metrics;
   std::vector<float> wait_s;
+  std::vector<std::string> formula_warnings;
 
-  /// A line of JSON with the metrics, and then the bytes of the waits.
+  /// A line of JSON with the metrics and the warnings, and then the bytes of the waits.
   [[nodiscard]] std::string encode() const {
     nlohmann::json list = nlohmann::json::array();
     for (const auto& [name, value] : metrics) {
       list.push_back(
           nlohmann::json::array({name, value ? nlohmann::json(*value) : nlohmann::json()}));
     }
-    std::string bytes = list.dump() + '\n';
+    std::string bytes = nlohmann::json::array({list, formula_warnings}).dump() + '\n';
     return bytes.append(reinterpret_cast<const char*>(wait_s.data()),
                         wait_s.size() * sizeof(float));
   }
 
   static RunSample decode(const std::string& bytes) {
     const std::size_t start = bytes.find('\n') + 1;
-    RunSample sample{{}, std::vector<float>((bytes.size() - start) / sizeof(float))};
-    for (const nlohmann::json& entry : nlohmann::json::parse(bytes.substr(0, start))) {
+    const nlohmann::json line = nlohmann::json::parse(bytes.substr(0, start));
+    RunSample sample{{},
+                     std::vector<float>((bytes.size() - start) / sizeof(float)),
+                     line[1].get<std::vector<std::string>>()};
+    for (const nlohmann::json& entry : line[0]) {
       auto& value = sample.metrics.emplace_back(entry[0].get<std::string>(), std::nullopt).second;
       if (entry[1].is_number()) value = entry[1].get<double>();
     }
@@ -139,6 +144,8 @@ class VariantSamples {
   void add(const RunSample& baseline, const RunSample& variant) {
     is_equal_ =
         is_equal_ && baseline.wait_s == variant.wait_s && baseline.metrics == variant.metrics;
+    if (baseline_faults_.empty()) baseline_faults_ = baseline.formula_warnings;
+    if (faults_.empty()) faults_ = variant.formula_warnings;
     for (std::size_t job = 0; job < baseline.wait_s.size(); ++job) {
       const double before = double{baseline.wait_s[job]};
       const double after = double{variant.wait_s[job]};
@@ -169,6 +176,9 @@ class VariantSamples {
           "every job starts exactly as in the baseline: these jobs never meet the change, or it "
           "has no effect in the model");
     }
+    for (const std::string& fault : baseline_faults_)
+      result.warnings.push_back("in the baseline, " + fault);
+    result.warnings.insert(result.warnings.end(), faults_.begin(), faults_.end());
     if (lost_ != 0) {
       result.warnings.push_back(
           base::counted((lost_ + seeds - 1) / seeds, "job") +
@@ -212,6 +222,8 @@ class VariantSamples {
   const std::vector<JobGrouping>& groupings_;
   bool is_equal_ = true;
   std::uint64_t lost_ = 0;  ///< jobs that finish only in the baseline, over all seeds
+  std::vector<std::string> baseline_faults_;  ///< of formulas, in the first run that has any
+  std::vector<std::string> faults_;
   PairedSamples all_;
   std::vector<std::vector<PairedSamples>> groups_;  ///< by grouping and group
   std::vector<std::pair<std::string, PairedSamples>> metrics_;
@@ -321,6 +333,7 @@ class VariantRuns {
     workload_ = baseline->workload;
     groupings_ = groupings_of(baseline->workload, baseline->policies.site.get(), !is_synthetic_);
     add_notes(variants_.front().name, baseline->notes, {});
+    comparison_.inputs = baseline->paths();
     for (std::size_t index = 1; index < variants_.size(); ++index) {
       const std::string& name = variants_[index].name;
       const auto inputs = inputs_of(index, diagnostics_);
@@ -338,6 +351,7 @@ class VariantRuns {
         return false;
       }
       add_notes(name, inputs->notes, baseline->notes);
+      std::ranges::copy(inputs->paths(), std::back_inserter(comparison_.inputs));
       comparison_.variants.push_back(
           {name, inputs->policies.text, {}, {}, new_doubts(*baseline, *inputs)});
       samples_.emplace_back(workload_, groupings_);
@@ -368,7 +382,10 @@ class VariantRuns {
       const std::vector<float> own = result.wait_s;
       for (std::size_t at = 0; at < to.size(); ++at) result.wait_s[to[at]] = own[from[at]];
     }
-    return RunSample{metrics_of(result), std::move(result.wait_s)}.encode();
+    RunSample sample{metrics_of(result), std::move(result.wait_s), {}};
+    for (const auto& warning : result.formula_warnings)
+      sample.formula_warnings.push_back(warning.text);
+    return sample.encode();
   }
 
   bool take(std::size_t k, const core::Result<std::string>& result) {

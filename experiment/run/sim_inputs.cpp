@@ -436,6 +436,12 @@ class Loader {
 
 }  // namespace
 
+std::vector<std::string> SimInputs::paths() const {
+  std::vector<std::string> paths;
+  for (const base::BackgroundDigest& file : files) paths.push_back(file.path());
+  return paths;
+}
+
 std::vector<formats::InputFile> SimInputs::digests() {
   std::vector<formats::InputFile> inputs;
   for (base::BackgroundDigest& file : files) {

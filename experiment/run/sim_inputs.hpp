@@ -71,6 +71,7 @@ struct SimInputs {
   std::vector<std::string> notes;            ///< what a person should know, for standard error
   std::list<base::BackgroundDigest> files;   ///< digests of the files read, computed meanwhile
 
+  [[nodiscard]] std::vector<std::string> paths() const;
   /// Path, size and digest of each file; waits for the digests.
   [[nodiscard]] std::vector<formats::InputFile> digests();
 };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/os/posix_file.hpp"
+#include "base/os/spare_inputs.hpp"
 #include "formats/results/site_json.hpp"
 
 namespace nexa::experiment {
@@ -37,6 +38,12 @@ Result<std::unique_ptr<SimOutputs>> SimOutputs::open(const SimInputs& inputs, co
 Result<void> SimOutputs::open_files(const SimFlags& flags) {
   const formats::OutputFiles& names = inputs_.spec.outputs;
   return in_turn(
+      [&] {
+        return base::check_spares_inputs(
+            {names.report, names.hdf5, names.json, flags.event_log, flags.ledger,
+             names.csv.empty() ? "" : names.csv + "/jobs.csv"},
+            inputs_.paths());
+      },
       [&] { return open_text(report_file_, names.report); }, [&] { return open_hdf5(names.hdf5); },
       [&] { return open_csv(names.csv); }, [&] { return open_text(json_file_, names.json); },
       [&] { return open_event_log(flags.event_log); }, [&] { return open_ledger(flags.ledger); },

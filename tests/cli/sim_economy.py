@@ -191,6 +191,15 @@ class Economy(common.CommandTest):
             self.assertIn(warning, self.succeeds("sim", "run", "s.yaml"))
             self.assertIn(warning, self.succeeds("sim", "run", "s.yaml", "--seeds=2"))
 
+    def test_a_comparison_reports_the_formulas_of_the_baseline_and_of_a_variant(self):
+        self.simulate([volunteers("home", 20, 1)], {"jobs": 50, "load": 0.1},
+                      credits={"reward": "formula:value=(-price)"})
+        self.write("v.yaml", "credits: {reward: 'formula:value=(0 / 0)'}")
+        found = self.document("sim", "compare", "s.yaml", "--variant", "v:policy=v.yaml")
+        warnings = "\n".join(found["variants"][0]["warnings"])
+        self.assertIn("in the baseline, the reward formula (-price) was negative", warnings)
+        self.assertIn("the reward formula (0 / 0) was undefined", warnings)
+
     def test_each_kind_of_formula_is_reported_with_an_example(self):
         for more, warning in (
                 ({"policy": "formula:key=(0 / running)"}, "running = 0; such jobs are sorted last"),

@@ -62,7 +62,8 @@ class Rules(daemon_lab.DaemonTest):
         study = self.study({"credits": {"reward": reward}}, holdout=[{"name": "h", "seeds": 3}])
         warning = r"under #\d, the formula for the reward gave values that are undefined"
         self.assertRegex(self.succeeds("tune", study), warning)
-        self.assertRegex(self.nexa("tune", "apply", study).stderr, "(?s)within the noise.*" + warning)
+        self.assertRegex(self.nexa("tune", "apply", study).stderr,
+                         "(?s)within the noise.*" + warning)
         without_holdout = self.study({"credits": {"reward": reward}}, name="other")
         self.assertRegex(self.document("tune", without_holdout)["formula_warnings"][0], warning)
 
@@ -99,6 +100,37 @@ class Rules(daemon_lab.DaemonTest):
         self.fails(2, "tune", self.reward_study(search={"grid_values": 3}), says="'sampler: grid'")
         self.fails(2, "tune", self.reward_study(), "--out", "missing/trials.h5", says="missing")
         self.assertFalse((self.folder / "out").exists())
+
+    def test_no_output_replaces_an_input(self):
+        self.succeeds("tune", self.reward_study())
+        self.write("s.yaml", json.dumps(WORLD | {"name": "s"}))
+        (self.folder / "link").symlink_to("platform.yaml")
+        before = {file: file.read_bytes() for file in self.folder.glob("*.yaml")}
+        for command in ("tune apply study.yaml --out cluster.yaml",
+                        "tune apply study.yaml --scenario study.yaml",
+                        "tune study.yaml --resume --report platform.yaml",
+                        "sim run s.yaml --report ./s.yaml", "sim run s.yaml --event-log link",
+                        "sim run s.yaml --out platform.yaml",
+                        "sim compare s.yaml --variant v:policy=sjf --report s.yaml"):
+            self.fails(2, *command.split(), says="would replace an input")
+        self.assertEqual({file: file.read_bytes() for file in before}, before)
+
+    def test_a_study_has_the_cluster_s_tiers_and_its_winner_names_their_rates(self):
+        def tiers(*names):
+            return [{"name": name, "doc": "A tier.",
+                     "any_of": [{"name": "any", "all_of": {"physical_cores": cores}}]}
+                    for cores, name in enumerate(names, 1)]
+
+        study = self.reward_study()
+        cluster = CLUSTER | {"tiers": tiers("tiny", "cpu", "hpc"),
+                             "credits": {"fee": 0.2, "rates": {"tiny": 0.5, "cpu": 2, "hpc": 4}}}
+        self.write("cluster.yaml", json.dumps(cluster))
+        self.assertEqual(self.document("tune", study)["best"][0]["values"],
+                         {"credits.reward.a": "0.5"})
+        self.assertIn("  rates: {cpu: 2, hpc: 4, tiny: 0.5}\n",
+                      self.succeeds("tune", "apply", study))
+        self.write("platform.yaml", f"{PLATFORM}tiers: {json.dumps(tiers('cpu', 'big', 'hpc'))}\n")
+        self.fails(2, "tune", study, "--check", says="other tiers than the cluster")
 
     def test_a_report_can_go_into_the_directory_that_the_journal_creates(self):
         self.succeeds("tune", self.reward_study(), "--report", "out/study.html")
