@@ -228,7 +228,8 @@ Result<Json> ApiClient::all_pages(const Route& route, Json with) {
   return all;
 }
 
-Result<Answer> ApiClient::call(std::string_view name, Json with, const base::FileDescriptor& file,
+Result<Answer> ApiClient::call(std::string_view name, const Json& with,
+                               const base::FileDescriptor& file,
                                const std::function<void(const Json&)>& on_event) {
   const Route* const route = route_of_call(name);
   Retry retry(name, knows_keys_);

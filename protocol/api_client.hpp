@@ -43,7 +43,8 @@ class ApiClient {
 
   /// As over the Unix socket: lists are complete, and `file` is uploaded whole. After `hello`, a
   /// call that changes something is repeated if its response is lost. With a standby, any call is.
-  core::Result<Answer> call(std::string_view name, Json with, const base::FileDescriptor& file = {},
+  core::Result<Answer> call(std::string_view name, const Json& with,
+                            const base::FileDescriptor& file = {},
                             const std::function<void(const Json&)>& on_event = {});
   /// One request, with the body, sink and headers of `exchange`. It waits while nexad is busy.
   /// Errors: what nexad answers; those of `base::HttpClient::send`.

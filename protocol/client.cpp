@@ -134,7 +134,7 @@ Result<Answer> Client::stream(std::string_view name, Json with,
   pointer_.clear();
   if (api_) {
     api_->set_tick(tick_);
-    auto answer = api_->call(name, std::move(with), descriptor, on_event);
+    auto answer = api_->call(name, with, descriptor, on_event);
     pointer_ = api_->error_pointer();
     return answer;
   }

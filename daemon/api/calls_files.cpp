@@ -310,7 +310,7 @@ void call_job_archive(Call&& call) {
   const auto making =
       std::make_shared<Making>(Making{std::move(call), std::move(*source), std::nullopt});
   Json head{{"job", job->id.value}};
-  add_assurance(head, *job, call.events.cluster().calendar());
+  add_assurance(head, *job, making->call.events.cluster().calendar());
   add_input_warnings(head, making->call, *job);
   workers.run([making] { making->made = making->source.make(); },
               [making, head] {

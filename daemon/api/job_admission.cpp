@@ -195,9 +195,10 @@ core::Result<void> submit_jobs(const Call& call, std::span<const AskedJobs* cons
   core::Result<void> done;
   // First, so that no job that fails with a cancelled one counts towards `max_failures`.
   for (const AskedJobs* const asked : all) {
-    if (done && asked->rerun != 0)
+    if (done && asked->rerun != 0) {
       done = call.record(
           ArrayDefined{core::JobId{asked->rerun}, task_list(asked->kept, asked->naming)});
+    }
   }
   cancel_open_jobs(call, superseded);
   std::vector<core::JobId> taken;

@@ -75,9 +75,10 @@ bool RepeatedCalls::admit(EventSink& events, const std::string& user, std::strin
   const Json key = std::move(params[protocol::idempotency_key]);
   params.erase(protocol::idempotency_key);
   if (user.empty()) return true;
-  if (!key.is_string() || key.get_ref<const std::string&>().size() > longest_key)
+  if (!key.is_string() || key.get_ref<const std::string&>().size() > longest_key) {
     return reject(core::ErrorCode::invalid_argument,
                   "the idempotency key is not a text of up to 255 bytes", {});
+  }
   const std::string own_key = user + '\n' + key.get<std::string>();
   const core::Digest secret = base::sha256("nexapod/call-answer/v1\n" + own_key);
   CallBegun begun{user, base::sha256("nexapod/call-key/v1\n" + own_key),

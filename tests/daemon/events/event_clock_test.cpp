@@ -22,56 +22,57 @@ class WrongClock : public ::testing::Test {
   void found() {
     start();
     TokenRecord token;
-    token.expires = events->now() + 90 * day;
-    ASSERT_TRUE(events->tell(TokenCreated{"token", token}));
+    token.expires = events_->now() + 90 * day;
+    ASSERT_TRUE(events_->tell(TokenCreated{"token", token}));
     ask();
   }
   void start() {
-    const StateFolder state = StateFolder::open(scratch.file("state")).value();
-    events.emplace(state, StateStore::open(base::posix_storage(), state, {}).value(),
-                   EventSink::Options{.clock = &clock});
-    ASSERT_TRUE(events->begin_recovery({.file = four_nodes}, "test"));
-    ASSERT_TRUE(events->end_recovery());
+    const StateFolder state = StateFolder::open(scratch_.file("state")).value();
+    events_.emplace(state, StateStore::open(base::posix_storage(), state, {}).value(),
+                    EventSink::Options{.clock = &clock_});
+    ASSERT_TRUE(events_->begin_recovery({.file = four_nodes}, "test"));
+    ASSERT_TRUE(events_->end_recovery());
     pass(core::seconds(1));
   }
   void pass(core::Duration time) {
-    clock.now += time;
-    events->advance();
-    ASSERT_TRUE(events->commit());
+    clock_.now += time;
+    events_->advance();
+    ASSERT_TRUE(events_->commit());
   }
   void restart(core::Duration downtime, bool reboots) {
-    ASSERT_TRUE(events->commit());
-    events->snapshot_before_stop();
-    events.reset();
-    clock.now += downtime;
-    if (reboots) clock.reboot();
+    ASSERT_TRUE(events_->commit());
+    events_->snapshot_before_stop();
+    events_.reset();
+    clock_.now += downtime;
+    if (reboots) clock_.reboot();
     start();
   }
   core::JobId ask(const core::JobDescription& job = small_job()) {
-    const core::JobId id = events->cluster().next_job();
-    EXPECT_TRUE(events->tell(JobAsked{.job = id, .user = "alice", .description = job}));
+    const core::JobId id = events_->cluster().next_job();
+    EXPECT_TRUE(events_->tell(JobAsked{.job = id, .user = "alice", .description = job}));
     return id;
   }
   void confirm(bool has_time_passed) {
-    ASSERT_TRUE(events->commit());
-    ASSERT_TRUE(events->tell(events->clock().confirm(ClockSource::administrator, has_time_passed)));
+    ASSERT_TRUE(events_->commit());
+    ASSERT_TRUE(
+        events_->tell(events_->clock().confirm(ClockSource::administrator, has_time_passed)));
   }
 
-  [[nodiscard]] const Calendar& calendar() const { return events->cluster().calendar(); }
+  [[nodiscard]] const Calendar& calendar() const { return events_->cluster().calendar(); }
   [[nodiscard]] bool has_token() const {
-    return events->cluster().tokens().at("token").expires > events->now();
+    return events_->cluster().tokens().at("token").expires > events_->now();
   }
   [[nodiscard]] std::int64_t days_of_first_job() const {
-    return calendar().age(events->cluster().find(core::JobId{1})->submitted, events->now()) / day;
+    return calendar().age(events_->cluster().find(core::JobId{1})->submitted, events_->now()) / day;
   }
   [[nodiscard]] std::int64_t hours_since_date_of(core::JobId job) const {
-    return (clock.now - calendar().date_of(events->cluster().find(job)->submitted)) /
+    return (clock_.now - calendar().date_of(events_->cluster().find(job)->submitted)) /
            core::seconds(3600);
   }
 
-  base::testing::Scratch scratch;
-  SimulatedClock clock;
-  std::optional<EventSink> events;
+  base::testing::Scratch scratch_;
+  SimulatedClock clock_;
+  std::optional<EventSink> events_;
 };
 
 TEST_F(WrongClock, LeavesNoTraceOnceItIsRightAgain) {
@@ -79,17 +80,17 @@ TEST_F(WrongClock, LeavesNoTraceOnceItIsRightAgain) {
   for (const core::Duration error : {year, -year, day / 8, -day / 8}) {
     for (const int how : {0, 1, 2}) {
       SCOPED_TRACE(std::to_string(error / day) + " days, way " + std::to_string(how));
-      clock.error = error;
+      clock_.error = error;
       how == 0 ? pass(core::seconds(1)) : restart(core::seconds(20), how == 2);
       EXPECT_TRUE(calendar().is_doubted());
       const core::JobId job = ask();
-      clock.error = {};
+      clock_.error = {};
       how == 0 ? pass(core::seconds(1)) : restart(core::seconds(20), how == 2);
       EXPECT_FALSE(calendar().is_doubted());
       EXPECT_TRUE(has_token());
       EXPECT_EQ(days_of_first_job(), 0);
       EXPECT_EQ(hours_since_date_of(job), 0);
-      EXPECT_LE(std::chrono::abs(events->date() - clock.now), core::seconds(1));
+      EXPECT_LE(std::chrono::abs(events_->date() - clock_.now), core::seconds(1));
     }
   }
 }
@@ -103,18 +104,18 @@ TEST_F(WrongClock, ALongDowntimeCountsIfTheMachineHasKeptRunning) {
 }
 
 TEST_F(WrongClock, ALongDowntimeCountsOnceNtpVouchesForIt) {
-  clock.has_ntp = true;
+  clock_.has_ntp = true;
   found();
-  clock.has_ntp = false;
+  clock_.has_ntp = false;
   restart(100 * day, true);
   EXPECT_TRUE(calendar().is_doubted());
   EXPECT_TRUE(has_token());
   const core::JobId job = ask();
-  clock.has_ntp = true;
+  clock_.has_ntp = true;
   pass(core::seconds(1));
   EXPECT_FALSE(has_token());
   EXPECT_EQ(days_of_first_job(), 100);
-  EXPECT_EQ(calendar().age(events->cluster().find(job)->submitted, events->now()) / day, 0);
+  EXPECT_EQ(calendar().age(events_->cluster().find(job)->submitted, events_->now()) / day, 0);
   EXPECT_EQ(hours_since_date_of(core::JobId{1}), 2400);
 }
 
@@ -131,10 +132,10 @@ TEST_F(WrongClock, AnAdministratorSaysWhetherTimeHasPassed) {
 }
 
 TEST_F(WrongClock, TheFirstSynchronizationAgesNothing) {
-  clock.error = -20 * year;
-  clock.has_ntp = true;
+  clock_.error = -20 * year;
+  clock_.has_ntp = true;
   found();
-  clock.error = {};
+  clock_.error = {};
   pass(core::seconds(1));
   EXPECT_FALSE(calendar().is_doubted());
   EXPECT_TRUE(has_token());
@@ -143,12 +144,12 @@ TEST_F(WrongClock, TheFirstSynchronizationAgesNothing) {
 
 TEST_F(WrongClock, AMistakenConfirmationCanBeCorrected) {
   found();
-  clock.error = year;
+  clock_.error = year;
   pass(core::seconds(1));
   confirm(true);
   ASSERT_FALSE(has_token());
   const core::JobId job = ask();
-  clock.error = {};
+  clock_.error = {};
   pass(core::seconds(1));
   confirm(true);
   EXPECT_TRUE(has_token());
@@ -157,16 +158,16 @@ TEST_F(WrongClock, AMistakenConfirmationCanBeCorrected) {
 }
 
 TEST_F(WrongClock, EventTimeThatAnEarlierReleaseHasLetJumpIsCorrected) {
-  clock.has_ntp = true;
+  clock_.has_ntp = true;
   found();
   restart(year, true);  // as that release believed it
   ASSERT_FALSE(has_token());
   const core::JobId job = ask();
-  ASSERT_TRUE(events->commit());
-  events.reset();
-  std::filesystem::remove(scratch.file("state/clock"));
-  clock.now -= year;
-  clock.reboot();
+  ASSERT_TRUE(events_->commit());
+  events_.reset();
+  std::filesystem::remove(scratch_.file("state/clock"));
+  clock_.now -= year;
+  clock_.reboot();
   start();
   EXPECT_FALSE(calendar().is_doubted());
   EXPECT_TRUE(has_token());
@@ -178,14 +179,14 @@ TEST_F(WrongClock, EventTimeThatAnEarlierReleaseHasLetJumpIsCorrected) {
 TEST_F(WrongClock, ADeadlineFollowsOnlyAConfirmedDate) {
   found();
   core::JobDescription job = small_job();
-  job.deadline = clock.now + day;
+  job.deadline = clock_.now + day;
   const core::JobId id = ask(job);
-  clock.error = 2 * day;
+  clock_.error = 2 * day;
   pass(core::seconds(1));
-  EXPECT_EQ(events->cluster().find(id)->withdrawn, "");
+  EXPECT_EQ(events_->cluster().find(id)->withdrawn, "");
   confirm(true);
   pass(core::seconds(1));
-  EXPECT_EQ(events->cluster().find(id)->withdrawn, "its deadline has passed");
+  EXPECT_EQ(events_->cluster().find(id)->withdrawn, "its deadline has passed");
 }
 
 TEST(HostClock, ReadsTheMachine) {
