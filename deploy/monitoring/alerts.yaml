@@ -48,3 +48,9 @@ groups:
         labels: {severity: info}
         annotations:
           summary: A job has waited for a day. 'nexa explain' says why.
+      - alert: NexadUnhealthy
+        expr: nexapod_health > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The condition {{ $labels.condition }} is not ok. See 'nexa cluster health'.

@@ -67,3 +67,11 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="NexapodJobWaitsForADay"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'nexapod_health{condition="clock"}', values: 0x9 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 8m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="NexadUnhealthy"}', value: 1}]
