@@ -65,12 +65,14 @@ class SmallDisks(AgentTest):
         self.start_daemon()
         # The ledger reserves its space in the background.
         wait_until(lambda: shutil.disk_usage(self.state).used > 32 << 20)
-        ballast = self.folder / "disk/ballast"
-        ballast.write_bytes(bytes(shutil.disk_usage(self.state).free - (24 << 20)))
         for name in ("ana", "ben"):
             Agent(self, name).start()
-        client = self.client("alice")
-        job = client.submit(self.large_job)[0]
+        client, gate = self.client("alice"), self.new_gate()
+        job = client.submit({**self.large_job, "script": f"{gate}; {self.large_job['script']}"})[0]
+        gate.wait_for_replicas(2)
+        ballast = self.folder / "disk/ballast"
+        ballast.write_bytes(bytes(shutil.disk_usage(self.state).free - (24 << 20)))
+        gate.open()
         wait_until(lambda: self.daemon_log().count("is nearly full") == 2)
         admin = self.admin_token()
 
