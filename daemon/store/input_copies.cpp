@@ -1,5 +1,6 @@
 #include "daemon/store/input_copies.hpp"
 #include "base/os/posix_file.hpp"
+#include "daemon/store/input_room.hpp"
 
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -31,7 +32,7 @@ Result<void> check_disk(const std::string& folder, std::uint64_t bytes) {
     return base::system_error("get the free space of", folder, errno);
   }
   const std::uint64_t free = std::uint64_t{found.f_bavail} * found.f_frsize;
-  const std::uint64_t kept = base::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize);
+  const std::uint64_t kept = bytes_kept_from_inputs(std::uint64_t{found.f_blocks} * found.f_frsize);
   if (free >= kept && free - kept >= bytes) return {};
   return make_error(
       ErrorCode::limit_exceeded,

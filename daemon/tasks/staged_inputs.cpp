@@ -14,6 +14,7 @@
 #include "base/text/strict_json.hpp"
 #include "base/tree/packed_directory.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/store/input_room.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/job_file.hpp"
 #include "formats/job/job_source.hpp"
@@ -55,7 +56,7 @@ Result<protocol::TaskInput> pack_input(const std::string& name,
   std::vector<base::FileToPack> members;
   std::error_code ignored;
   const auto disk = std::filesystem::space(std::filesystem::path(path).parent_path(), ignored);
-  std::uint64_t needed = base::bytes_kept_free(disk.capacity);
+  std::uint64_t needed = bytes_kept_from_inputs(disk.capacity);
   for (const protocol::TaskInput& file : files) {
     members.push_back({file.name.substr(name.size() + 1), file.path, file.executable});
     needed += std::filesystem::file_size(file.path, ignored);
