@@ -148,8 +148,10 @@ class FinalJobs(State):
 
         (self.state / f"jobs/{job}/2/outputs/out.txt").unlink()
         self.check("replica 2 of job 1 are missing or changed")
+        log = (self.state / "facts.jsonl").read_text()
+        line = log[:log.index('"job_asked"')].count("\n") + 1
         change("facts.jsonl", b'"job_asked"', b'"job_axed"')
-        self.check("facts.jsonl:4: error", "from a backup")
+        self.check(f"facts.jsonl:{line}: error", "from a backup")
 
 
 class Keys(State):
