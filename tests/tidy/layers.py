@@ -58,7 +58,8 @@ LAYERS = {
 # daemon/state is pure too. Beyond the pure modules it may include only these, which do no I/O.
 STATE_INCLUDES = (r"daemon/state/.+|protocol/(control_job|agent_messages|observed_job)\.hpp"
                   r"|base/(text/.+|crypto/sha256\.hpp)"
-                  r"|formats/(config/(cluster|tier)_file|job/(job_file|task_names))\.hpp")
+                  r"|formats/config/((cluster|tier)_file|policy_sections)\.hpp"
+                  r"|formats/job/(job_file|task_names)\.hpp")
 HOSTS = SYSTEM | {"protocol", "worker", "daemon", "experiment", "cli"}
 
 # Which modules may include the headers of a library. A header that matches no row and is not of
