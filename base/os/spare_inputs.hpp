@@ -1,5 +1,7 @@
 #pragma once
 
+#include <fmt/format.h>
+
 #include <filesystem>
 #include <initializer_list>
 #include <span>
@@ -18,9 +20,10 @@ inline core::Result<void> check_spares_inputs(std::initializer_list<std::string>
     if (!std::filesystem::is_regular_file(output, ignored)) continue;
     for (const std::string& input : inputs) {
       if (!std::filesystem::equivalent(output, input, ignored)) continue;
-      return core::make_error(core::ErrorCode::invalid_argument,
-                              "the output '" + output + "' would replace an input",
-                              "choose another name for the output");
+      return core::make_error(
+          core::ErrorCode::invalid_argument,
+          fmt::format("the output '{}' would replace the input '{}'", output, input),
+          "choose another name for the output");
     }
   }
   return {};

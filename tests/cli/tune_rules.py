@@ -112,7 +112,7 @@ class Rules(daemon_lab.DaemonTest):
                         "sim run s.yaml --report ./s.yaml", "sim run s.yaml --event-log link",
                         "sim run s.yaml --out platform.yaml",
                         "sim compare s.yaml --variant v:policy=sjf --report s.yaml"):
-            self.fails(2, *command.split(), says="would replace an input")
+            self.fails(2, *command.split(), says="would replace the input")
         self.assertEqual({file: file.read_bytes() for file in before}, before)
 
     def test_a_study_has_the_cluster_s_tiers_and_its_winner_names_their_rates(self):
