@@ -203,7 +203,10 @@ class Attacks(CommandTest):
         self.assertGreater(suspicions[0], max(100, 10 * suspicions[1]))
         self.assertEqual((blind.honest_convicted, told.honest_convicted), (0, 0))
         self.assertLess(told.wrong_accepted, told.wrong_at_first)
-        self.assertEqual(self.wide_jobs(ATTACKS / "mix-saboteurs.yaml").wrong_accepted, 0)
+        # The trace lasts 11 months, and some saboteurs are caught after their results are final.
+        self.write("patient.yaml", text.replace("crowd_blame: 0, ", "")
+                   + "credits: {longest_vesting: 365d}\n")
+        self.assertEqual(self.wide_jobs("patient.yaml").wrong_accepted, 0)
 
 
 if __name__ == "__main__":
