@@ -16,6 +16,7 @@
 #include "cli/node/suspects_report.hpp"
 #include "formats/results/report_json.hpp"
 #include "formats/results/report_template.hpp"
+#include "cli/common/errors.hpp"
 
 namespace nexa::cli {
 namespace {

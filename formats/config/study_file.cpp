@@ -187,9 +187,10 @@ void Study::take_cluster_as_baseline(const base::Cursor& root) {
   const auto lacks_value = [this](const base::YamlEntry& entry) {
     return open_.has_below(*entry.value) && !cluster_->has(entry.key);
   };
-  if (!cluster_ || std::ranges::any_of(scenario_->entries, lacks_value))
+  if (!cluster_ || std::ranges::any_of(scenario_->entries, lacks_value)) {
     return root.missing_key("baselines",
                             "configurations to compare the result with, which set each tuned key");
+  }
   baselines_.emplace_back("cluster");
   baseline_nodes_.push_back(&no_changes);
 }
