@@ -11,12 +11,12 @@
 #include "base/os/spare_inputs.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
+#include "cli/common/errors.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/node/suspects_report.hpp"
 #include "formats/results/report_json.hpp"
 #include "formats/results/report_template.hpp"
-#include "cli/common/errors.hpp"
 
 namespace nexa::cli {
 namespace {
