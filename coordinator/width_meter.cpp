@@ -11,10 +11,6 @@ core::Duration WidthMeter::Run::excess() const {
   return took - std::min(std::min(expected, longest) / 2 * 3, std::min(usual, longest) / 4 * 5);
 }
 
-bool WidthMeter::Run::is_slow() const {
-  return excess() > timing_noise;
-}
-
 void WidthMeter::add(const Run& run, core::Time now) {
   constexpr std::size_t most_samples = 8;
   constexpr core::Duration day = core::seconds(86'400);

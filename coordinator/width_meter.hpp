@@ -32,8 +32,6 @@ class WidthMeter {
 
     /// The time beyond which it is slow, if run times were exact. Negative if it has stayed below.
     [[nodiscard]] core::Duration excess() const;
-    /// By more than `timing_noise`.
-    [[nodiscard]] bool is_slow() const;
   };
 
   /// Runs that are too short to be slow by themselves are added up until they are.

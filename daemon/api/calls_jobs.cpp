@@ -228,8 +228,9 @@ void call_job_explain(Call&& call) {
     if (!job->queued.empty()) text += slurm_request_text(*job) + '\n';
     answer.result["text"] = text;
   }
+  if (job->decided) return call.answer(std::move(answer));
   for (const protocol::HealthCondition& condition : health_of(call)) {
-    if (job->decided || condition.state != protocol::HealthCondition::State::problem) continue;
+    if (condition.state != protocol::HealthCondition::State::problem) continue;
     answer.result["text"].get_ref<std::string&>() +=
         "nexad has a problem: " + condition.found + '\n';
   }

@@ -51,7 +51,7 @@ class HostWatch {
   std::optional<Stall> last_stall_;
 };
 
-/// `the clock has jumped 365d ahead`, for a calendar that is in doubt.
+/// `the clock is 365d ahead of the last confirmed date`, for a calendar that is in doubt.
 std::string clock_jump_text(const Calendar& calendar);
 
 }  // namespace nexa::daemon

@@ -191,6 +191,7 @@ Result<void> check_open_jobs(const Cluster& cluster, const formats::ClusterFile&
   auto policies = scheduler::parse_policy_set(next.policy.text);
   if (!policies) return policies.error();
   policies->tier_ranks = tiers.ranks();
+  policies->scores.clear();
   // The engine has already applied an unchanged filter.
   if (next.policy.text == cluster.setup().policy.text) policies->filters.clear();
   std::vector<std::uint32_t> stranded;
