@@ -132,6 +132,17 @@ class Namespace:
         return json.loads(statistics)[0]["drops"]
 
 
+def serve_connections(test, listener, serve):
+    """Each in a thread of its own, until the test ends."""
+    def accept():
+        with suppress(OSError):
+            while True:
+                threading.Thread(target=serve, args=[listener.accept()[0]], daemon=True).start()
+
+    test.addCleanup(listener.close)
+    threading.Thread(target=accept, daemon=True).start()
+
+
 class TearingProxy:
     """Passes connections on to a port, and breaks each after so many bytes."""
 
@@ -139,14 +150,7 @@ class TearingProxy:
         self.target, self.most_bytes, self.torn = port, most_bytes, 0
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.url = f"https://127.0.0.1:{self.listener.getsockname()[1]}"
-        test.addCleanup(self.listener.close)
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self):
-        with suppress(OSError):
-            while True:
-                threading.Thread(target=self.serve, args=[self.listener.accept()[0]],
-                                 daemon=True).start()
+        serve_connections(test, self.listener, self.serve)
 
     def serve(self, client):
         with suppress(OSError), client, socket.create_connection(("127.0.0.1", self.target)) as to:

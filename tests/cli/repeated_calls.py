@@ -6,6 +6,7 @@ import threading
 from contextlib import suppress
 
 import common
+from agent_lab import serve_connections
 from api_lab import JOB, ApiTest, nexapod
 
 TRANSFER = {"to": "bob", "amount": "5"}
@@ -18,14 +19,7 @@ class LossyProxy:
     def __init__(self, test, listener, connect, word):
         self.listener, self.connect, self.word, self.lost = listener, connect, word, 0
         self.before_loss = lambda: None
-        test.addCleanup(listener.close)
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def accept(self):
-        with suppress(OSError):
-            while True:
-                threading.Thread(target=self.serve, args=[self.listener.accept()[0]],
-                                 daemon=True).start()
+        serve_connections(test, listener, self.serve)
 
     def serve(self, client):
         asked = []
