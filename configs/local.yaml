@@ -29,7 +29,7 @@ nodes:
     stake: 20
 
   # The computing centre is trusted: it decides disputes and votes that reach no quorum, and runs
-  # nothing else. Under the policy arbitrated it would also spot-check a share of all results.
+  # nothing else. Under the policy arbitrated it would also audit a share of all results.
   - name: hpc-[1-2]
     tier: hpc
     owner: computing-centre

@@ -12,7 +12,7 @@ agents:
   min_stake: 10
 
 # Two replicas of different owners must agree. If they do not, the centre decides. It also
-# spot-checks a share of the results. Without the two numbers below, most results of an established
+# audits a share of the results. Without the two numbers below, most results of an established
 # agent are accepted on its record, without a comparison.
 validation:
   policy: arbitrated

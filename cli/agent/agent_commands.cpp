@@ -120,7 +120,7 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
       ->type_name("CLASS");
   command
       .add_option("--price", given.price,
-                  "Your price per core hour of work; checks pay at most the job's cap")
+                  "Your price per core hour of work; audits pay at most the job's cap")
       ->type_name("CREDITS");
   command.add_option("--stake", given.stake, "Your credits that a wrong result can cost")
       ->type_name("CREDITS");

@@ -104,9 +104,9 @@ void add_doctor_command(CLI::App& root, CommandContext& context) {
   const auto places = std::make_shared<DoctorPlaces>();
   CLI::App* doctor = add_command(
       root, "doctor", "Diagnose this machine's cluster setup",
-      "Checks Slurm, its plugins, MUNGE, keys and nexad, where present, and changes nothing.\n"
+      "Examines Slurm, its plugins, MUNGE, keys and nexad, where present, and changes nothing.\n"
       "On a node it probes the kernel, and each file system with a temporary file.\n"
-      "Some checks require root. The exit code is 1 if a problem is found.\n\n"
+      "Some tests require root. The exit code is 1 if a problem is found.\n\n"
       "Examples:\n"
       "  nexa doctor\n"
       "  nexa doctor --json");

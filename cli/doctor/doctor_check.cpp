@@ -34,7 +34,7 @@ std::string packed(const Finding& finding) {
 
 Finding unpacked(const std::string& text) {
   const std::size_t zero = text.find('\0');
-  if (zero == std::string::npos) return {Health::problem, "the check exited without a result", ""};
+  if (zero == std::string::npos) return {Health::problem, "the test exited without a result", ""};
   return {static_cast<Health>(text[0] - '0'), text.substr(1, zero - 1), text.substr(zero + 1)};
 }
 
@@ -43,7 +43,7 @@ int look_and_report(const Check& check, int pipe) {
   try {
     finding = check.look();
   } catch (const std::exception& error) {
-    finding = {Health::problem, std::string("the check failed: ") + error.what(), ""};
+    finding = {Health::problem, std::string("the test failed: ") + error.what(), ""};
   }
   base::write_all(pipe, packed(finding));
   return 0;
@@ -74,7 +74,7 @@ bool is_ready(int pipe, std::chrono::steady_clock::time_point until) {
 }
 
 Finding result_of(const Looking& looking, std::chrono::steady_clock::time_point until) {
-  if (!looking.process) return {Health::problem, "cannot start a process for the check", ""};
+  if (!looking.process) return {Health::problem, "cannot start a process for the test", ""};
   std::string text;
   std::array<char, 4096> buffer{};
   while (is_ready(looking.pipe.get(), until)) {
@@ -89,7 +89,7 @@ Finding result_of(const Looking& looking, std::chrono::steady_clock::time_point 
   looking.process->signal(SIGKILL);
   // One that waits for a disk does not even end now, and is left alone.
   static_cast<void>(looking.process->try_wait());
-  return {Health::problem, "the check timed out", ""};
+  return {Health::problem, "the test timed out", ""};
 }
 
 }  // namespace

@@ -75,7 +75,7 @@ std::string host_class_text(const Answered& verdict, SubmittedBy form) {
   }
   if (flag_in(classes, "diverges")) {
     lines.emplace_back(
-        "unlike classes get very different results, so no other class checks this one");
+        "unlike classes get very different results, so no other class audits this one");
   }
   if (flag_in(classes, "contradicted")) {
     lines.emplace_back(
@@ -87,10 +87,10 @@ std::string host_class_text(const Answered& verdict, SubmittedBy form) {
     text += base::labelled_line(text.empty() ? "hardware" : "", line);
   if (const std::string skipped = text_in(verdict, "skipped_check"); !skipped.empty()) {
     text += base::labelled_line(
-        "not checked",
+        "not audited",
         skipped == "spot_check"
-            ? "a spot check was drawn, but no trusted node gave a result"
-            : "a check by another host class was drawn, but no such node gave a result");
+            ? "a trusted audit was drawn, but no trusted node gave a result"
+            : "an audit by another host class was drawn, but no such node gave a result");
   }
   if (needs_a_change(verdict)) return text;  // the diagnosis has a hint of its own
   return text +

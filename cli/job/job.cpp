@@ -295,7 +295,7 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
   CLI::App* result = add_job_command(
       *job, context, "result", "List or fetch the result of a job",
       "The archive contains everything for an offline 'nexa attest verify'.\n"
-      "The stored files are checked against the digests of the verdict first.\n"
+      "The stored files are verified against the digests of the verdict first.\n"
       "The tasks of an array are written to DIR/INDEX; it exits with 1 if one has no result.\n\n"
       "Examples:\n"
       "  nexa job result 17 --archive 17.tar\n"

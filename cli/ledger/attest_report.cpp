@@ -33,7 +33,7 @@ std::string conclusion(const verify::BundleReport& found) {
   const core::Assurance assurance = verify::proven_assurance(found);
   if (!assurance.is_verified()) {
     const bool is_alone = assurance.level == core::AssuranceLevel::node_record;
-    return fmt::format("all checks passed, but the result {} is {}\n{}", to_text(verdict.canonical),
+    return fmt::format("the evidence is intact, but the result {} is {}\n{}", to_text(verdict.canonical),
                        verify::assurance_text(assurance),
                        is_alone ? fmt::format("     = help: {}\n", verify::comparison_hint) : "");
   }

@@ -20,7 +20,7 @@ CLI::Option* add_journal(CLI::App& command, std::string& journal) {
 void add_ledger_verify(CLI::App& ledger, CommandContext& context) {
   CLI::App* verify = add_command(
       ledger, "verify", "Verify a journal against its checkpoints and receipts",
-      "Exit code 0: verified; 1: a check failed, and is reported with the entry that was\n"
+      "Exit code 0: verified; 1: a problem was found, and is reported with the entry that was\n"
       "tampered with. KEY is a public key NAME+ID+BASE64, or a file with one key per line.\n\n"
       "Examples:\n"
       "  nexa ledger verify ledger.jsonl\n"

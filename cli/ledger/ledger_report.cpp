@@ -18,7 +18,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t decimals = 6;
 
 std::string things(std::size_t count) {
-  return count == 1 ? "1 check failed" : fmt::format("{} checks failed", count);
+  return count == 1 ? "1 problem" : fmt::format("{} problems", count);
 }
 
 std::string place(const core::SourcePos& where) {

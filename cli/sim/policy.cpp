@@ -265,7 +265,7 @@ void add_check_and_new(CLI::App& policy, CommandContext& context) {
 
 void add_policy_commands(CLI::App& root, CommandContext& context) {
   CLI::App* policy =
-      root.add_subcommand("policy", "List, check and create scheduling and credit policies");
+      root.add_subcommand("policy", "List, validate and create scheduling and credit policies");
   policy->require_subcommand(1);
   policy->fallthrough();
   policy->footer(

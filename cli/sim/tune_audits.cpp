@@ -55,7 +55,7 @@ int print_audit_plan(const experiment::AuditGoal& goal, const GlobalOptions& opt
   line("wrong", fmt::format("about {:.2g} of all results at the worst lie rate, by a formula",
                             plan->error_rate));
   line("", "more if an attacker can get new accounts");
-  line("checks", fmt::format("{:.1f} % of an established node's results", 100 * plan->check_rate));
+  line("audits", fmt::format("{:.1f} % of an established node's results", 100 * plan->check_rate));
   line("cost", fmt::format("{:.2f} replicas per job with honest nodes", plan->replicas_per_job));
   line("setting", fmt::format("validation: {{policy: arbitrated, target_nresults: 1, p_min: {}, "
                               "vest_results: {}}}, and a trusted_tier",

@@ -53,7 +53,7 @@ nlohmann::ordered_json attack_json(const AttackFigures& figures) {
 
 std::string attack_text(const AttackFigures& figures) {
   std::string text = fmt::format(
-      "\n{:<14}{} nodes; wrong results are {:.2f} times the floor of {:.2e} for this check rate\n",
+      "\n{:<14}{} nodes; wrong results are {:.2f} times the floor of {:.2e} for this audit rate\n",
       "attacker", figures.nodes, figures.wrong_to_floor, figures.wrong_floor);
   if (!figures.profit_ratio) return text;
   return text + fmt::format("{:<14}{:.2f} per node, {:.3f} times that of honest nodes\n", "profit",

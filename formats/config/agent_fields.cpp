@@ -23,7 +23,7 @@ base::Codec<AgentSettings> agents_codec() {
       .optional("transfer_time", &A::transfer_time, time_span(),
                 "time beyond its time limit that an offsite replica has for downloads and uploads")
       .optional("check_time", &A::check_time, base::duration({core::seconds(1), core::seconds(60)}),
-                "time in which an agent must finish the control job that checks its tier")
+                "time in which an agent must finish the timed test of its tier")
       .optional("check_rates", &A::check_rates,
                 by_tier(factor_permille({1, 10'000'000}),
                         "a mapping of tiers to millions of hashes per second"),

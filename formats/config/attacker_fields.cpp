@@ -30,7 +30,7 @@ base::Codec<core::Strategy> attacker_codec() {
       .optional("delayed", &Strategy::delayed_ppm, part_ppm(),
                 "fraction of its replicas that it stretches")
       .optional("delays_checks", &Strategy::delays_checks, base::boolean(),
-                "whether it also stretches replicas that check another")
+                "whether it also stretches replicas that verify another")
       .optional("cores", &Strategy::cores_permille, declared(),
                 "declared cores, as a multiple of the real ones; replicas wait for real cores")
       .optional("memory", &Strategy::memory_permille, factor_permille({10, 1000}),

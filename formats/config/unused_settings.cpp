@@ -112,7 +112,7 @@ void find_unused_checks(const ValidationSource& source, UnusedKeys& keys) {
   keys.add_if(!relies_on_records(source.policy), {"p_min", "audit_numerator", "value_weight_max"},
               under, "only the policies adaptive and arbitrated audit single results");
   keys.add_if(!policy.has_lottery(), {"p_trusted", "p_trusted_newcomers"}, under,
-              "only the policies adaptive, arbitrated and credibility make spot checks");
+              "only the policies adaptive, arbitrated and credibility draw trusted audits");
   const char* const only = "only the policies adaptive, arbitrated and credibility use it";
   keys.add_if(!policy.has_lottery(), {"newcomer_share"}, under, only);
   const bool checks_classes = policy.has_lottery() || (source.policy == RedundancyPolicy::fixed &&
@@ -163,7 +163,7 @@ void find_unused_validation(const ValidationSource& source, NodeLabels labels, U
   keys.enter("validation.");
   const bool draws_nodes = source.features().draws_nodes();
   keys.add_if(draws_nodes, {"newcomer_share"}, under_rules(source),
-              "newcomers get the same work as others, and more checks");
+              "newcomers get the same work as others, and more audits");
   keys.add_if(!draws_nodes, {"partner_wait"}, under_rules(source), "use 'rules: measured'");
   find_unused_redundancy(source, labels, keys);
   find_unused_checks(source, keys);

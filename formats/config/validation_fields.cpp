@@ -142,14 +142,14 @@ void add_audits(base::Table<Fields>& table) {
                 "builds trust is never caught")
       .optional("audit_numerator", inherited<Fields>(&ValidatorConfig::audit_numerator),
                 number({0, most_results}),
-                "the audit probability decreases as this / (1 + checked results)")
+                "the audit probability decreases as this / (1 + agreeing results)")
       .optional("p_trusted", inherited<Fields>(&ValidatorConfig::spot_check_ppm), part_ppm(),
                 "fraction of all results that a trusted node recomputes")
       .optional("p_trusted_newcomers", inherited<Fields>(&ValidatorConfig::newcomer_spot_check_ppm),
                 part_ppm(), "replaces 'p_trusted' when no established node has a vote")
       .optional("newcomer_results", inherited<Fields>(&ValidatorConfig::newcomer_results),
                 number({1, most_results}),
-                "number of checked results before a node's result can be accepted on its own")
+                "number of agreeing results before a node's result can be accepted on its own")
       .optional("newcomer_share", inherited<Fields>(&ValidatorConfig::newcomer_share_ppm),
                 part_ppm(),
                 "fraction of jobs that newcomers may run while they are a minority; not under rule "
@@ -161,7 +161,7 @@ void add_audits(base::Table<Fields>& table) {
                 number({1, most_results}),
                 "maximum factor by which a job's value increases its audit probability")
       .optional("p_arbiter", inherited<Fields>(&ValidatorConfig::arbiter_check_ppm), part_ppm(),
-                "fraction of arbitrations that a second trusted node checks")
+                "fraction of arbitrations that a second trusted node repeats")
       .optional("max_arbiters", inherited<Fields>(&ValidatorConfig::max_arbiters),
                 number({1, most_nodes}), "maximum number of trusted replicas per job")
       .optional("cross_class", inherited<Fields>(&ValidatorConfig::cross_class_ppm), part_ppm(),
@@ -175,7 +175,7 @@ void add_audits(base::Table<Fields>& table) {
           "number of consecutive correct results after which a host class is no longer avoided")
       .optional("suspected_share", inherited<Fields>(&ValidatorConfig::suspected_share_ppm),
                 part_ppm(),
-                "fraction of jobs that still run on an avoided host class; each is checked")
+                "fraction of jobs that still run on an avoided host class; each is audited")
       .optional("epoch", &Fields::epoch, time_span(core::seconds(1)),
                 "lifetime of each seed of the audit lottery");
 }
@@ -237,7 +237,7 @@ void add_attribution(base::Table<Fields>& table) {
           "speeds, and 0.1.0 (strikes) and 0.2.0 (attribution), which nodes can game")
       .optional(
           "partner_wait", inherited<Fields>(&ValidatorConfig::partner_wait), time_span(),
-          "longest time that a checking replica waits for the busy node that was drawn for it")
+          "longest time that a further replica waits for the busy node that was drawn for it")
       .optional("controls_per_loss", inherited<Fields>(&ValidatorConfig::controls_per_loss),
                 number({1, 1000}),
                 "number of control jobs that a suspect node must pass for each lost vote")
@@ -256,7 +256,7 @@ void add_attribution(base::Table<Fields>& table) {
                 "maximum number of control jobs and audits that one submitter can cause at once")
       .optional(
           "check_share", inherited<Fields>(&ValidatorConfig::check_share_ppm), part_ppm(),
-          "fraction of a control job or audit that each job adds to its submitter's check budget")
+          "fraction of a control job or audit that each job adds to its submitter's budget")
       .optional("circuit_breaker", inherited<Fields>(&ValidatorConfig::breaker_ppm), part_ppm(),
                 "fraction of a tier that may be quarantined automatically; at least one node")
       .optional("control_interval", inherited<Fields>(&ValidatorConfig::control_interval),

@@ -132,7 +132,7 @@ KeyTable<core::JobMoneyWishes> price_table() {
                     "maximum cost in credits; the job is rejected if its worst-case cost is higher")
       .add_optional("max_per_core_hour", &M::max_rate, money(),
                     "maximum price in credits per core hour; the first replica runs on a node that "
-                    "asks no more, and no check costs more")
+                    "asks no more, and no audit costs more")
       .add("bounty", &M::bounty, money(), "extra reward in credits for the canonical result",
            key::always)
       .add("sponsor", &M::sponsor, base::name(), "sponsor that is charged first; default: none");

@@ -50,7 +50,7 @@ def describe_run(run: Document) -> str:
         finished = f"The workload was repaired ({'; '.join(repairs)}). {finished}"
     validation = run.get("validation")
     if not validation:
-        return f"{finished}. The scenario has no validation, so no result was checked."
+        return f"{finished}. The scenario has no validation, so no result was verified."
     groups = validation["behaviours"]
     bad = [group for group in groups if group["intent"] != "honest"]
     nodes, bad_nodes = (sum(group["nodes"] for group in each) for each in (groups, bad))
@@ -60,7 +60,7 @@ def describe_run(run: Document) -> str:
             f"{validation['wrong_at_first']:,} wrong results, at "
             f"{validation['copies_per_job']:.2f} runs per job.")
     if validation["wrong_accepted"] != validation["wrong_at_first"]:
-        text += f" After later checks, {validation['wrong_accepted']:,} remained wrong."
+        text += f" After later audits, {validation['wrong_accepted']:,} remained wrong."
     convicted = sum(group["convicted"] for group in bad)
     # Convictions count identities, and a node that returns under a new name has several.
     if sum(group["identities"] for group in bad) > bad_nodes:

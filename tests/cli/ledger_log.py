@@ -144,7 +144,7 @@ ledger.jsonl:5: changed: the entry was modified: its hash does not match the nex
      = expected {leaf(self.lines[4])}
      = found    {changed}
 """, done.stdout)
-        self.assertTrue(done.stdout.endswith("NOT VERIFIED: 1 check failed\n"))
+        self.assertTrue(done.stdout.endswith("NOT VERIFIED: 1 problem\n"))
 
     def test_what_was_done_is_named(self):
         lines = self.lines

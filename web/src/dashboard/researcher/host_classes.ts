@@ -1,8 +1,8 @@
 import type { Verdict } from '../types.ts';
 
 const skippedChecks = {
-  spot_check: 'a spot check was drawn, but no trusted node gave a result',
-  cross_class: 'a check by another host class was drawn, but no such node gave a result',
+  spot_check: 'a trusted audit was drawn, but no trusted node gave a result',
+  cross_class: 'an audit by another host class was drawn, but no such node gave a result',
 };
 
 /** What unlike hardware did to a verdict. */
@@ -23,13 +23,13 @@ export function hostClassFacts(verdict: Verdict): [string, string][] {
     );
   }
   if (classes.diverges) {
-    lines.push('unlike classes get very different results, so no other class checks this one');
+    lines.push('unlike classes get very different results, so no other class audits this one');
   }
   if (classes.contradicted) {
     lines.push('WARNING: another class got a different result, and no trusted node could decide');
   }
   return [
     ['Hardware', lines.join('\n')],
-    ['Not checked', skipped ? skippedChecks[skipped] : ''],
+    ['Not audited', skipped ? skippedChecks[skipped] : ''],
   ];
 }

@@ -176,7 +176,7 @@ function Estimate({ checked, draft }: { checked?: Check; draft: Draft }): VNode 
     <div role="status">
       {!checked && (
         <p class="empty" aria-busy="true">
-          Checking…
+          Validating…
         </p>
       )}
       {checked?.faults.map((fault) => (
