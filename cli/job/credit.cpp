@@ -35,6 +35,9 @@ std::string balance_text(const Answered& answer) {
   for (const char* const name : {"debt", "restriction"}) {
     if (answer.contains(name)) text += base::labelled_line(name, cell(answer, name));
   }
+  // A new user's account is opened by its first use.
+  if (answer.contains("welcome") && cell(answer, "welcome") != base::to_text(core::Credits{}))
+    text += base::labelled_line("welcome", cell(answer, "welcome") + ", added at first use");
   return text;
 }
 

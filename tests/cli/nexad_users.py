@@ -122,6 +122,12 @@ class Users(daemon_lab.DaemonTest):
         self.refused_as(BOB, 4, "is not yours", "credit", "balance", "--account",
                         f"user:uid{ALICE}")
 
+    def test_a_new_user_sees_the_credits_that_it_will_get(self):
+        self.assertIn("welcome       10000.000000, added at first use\n",
+                      self.succeeds_as(BOB, "credit", "balance"))
+        self.succeeds("credit", "grant", f"uid{BOB}", "5")
+        self.assertNotIn("welcome", self.succeeds_as(BOB, "credit", "balance"))
+
     def test_credits_are_ones_own_to_give(self):
         self.succeeds("credit", "grant", f"uid{BOB}", "5")
         self.succeeds_as(BOB, "credit", "transfer", f"uid{ALICE}", "7")
