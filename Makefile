@@ -5,7 +5,7 @@ DEMO ?= configs/scenarios/demo.yaml
 
 .DEFAULT_GOAL := help
 .PHONY: help demo test test-full test-all test-vm build slurm slurm-demo mesh-demo bench fuzz \
-  docs diagrams format install package setup setup-test setup-test-full setup-slurm clean
+  docs diagrams screenshots format install package setup setup-test setup-test-full setup-slurm clean
 .NOTPARALLEL: # what installs packages does so alone; builds are parallel by themselves
 
 help: ## list the targets
@@ -68,6 +68,11 @@ diagrams: ## draw docs/images/*.svg from docs/diagrams
 	@packaging/setup.sh docs
 	for file in docs/diagrams/*.dot; do \
 	  dot -Tsvg -o "docs/images/$$(basename "$$file" .dot).svg" "$$file" || exit; done
+
+screenshots: setup ## take docs/images/*.png again; needs Chromium and Node.js
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target nexa nexad
+	NEXA=$(CURDIR)/build/release/cli/nexa node web/screenshots.js docs/images
 
 format: ## format the sources in place
 	@packaging/setup.sh format
