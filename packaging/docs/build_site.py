@@ -42,17 +42,20 @@ def text_of(path: Path) -> str:
 
 
 def for_python_markdown(text: str) -> str:
-    """Unlike GitHub, it needs an empty line before a list, four blanks for what is nested in one,
-    and no backslash before a bar in code."""
+    """Unlike GitHub, it needs an empty line before a list and after an item with paragraphs, four
+    blanks for what is nested in a list, and no backslash before a bar in code."""
     lines: list[str] = []
-    is_code = in_list = False
+    is_code = in_list = has_paragraphs = False
     shift = ""
     for line in text.splitlines():
         indent = len(line) - len(line.lstrip(" "))
         if not is_code:
             starts_list = bool(LIST_ITEM.match(line)) and not in_list
-            if starts_list and lines and lines[-1]:
-                lines.append("")
+            if LIST_ITEM.match(line):
+                if (starts_list or has_paragraphs) and lines and lines[-1]:
+                    lines.append("")
+                has_paragraphs = False
+            has_paragraphs |= not line
             in_list = starts_list or (in_list and bool(not line or indent or lines[-1]
                                                        or LIST_ITEM.match(line)))
             shift = " " * (4 - indent) if in_list and 0 < indent < 4 else ""
@@ -108,6 +111,20 @@ def navigation() -> Navigation:
     return top
 
 
+def hide_sources_from_search(site: Path) -> None:
+    """Leaves the pages in the index that are Markdown in the source tree."""
+    path = site / "search/search_index.json"
+    index = json.loads(path.read_text(encoding="utf-8"))
+
+    def is_manual(location: str) -> bool:
+        page = ROOT / urlsplit(location).path
+        return (page.with_name("README.md") if page.name == "index.html"
+                else page.with_suffix(".md")).exists()
+
+    index["docs"] = [entry for entry in index["docs"] if is_manual(entry["location"])]
+    path.write_text(json.dumps(index), encoding="utf-8")
+
+
 class Page(HTMLParser):
     def __init__(self, path: Path) -> None:
         super().__init__()
@@ -143,6 +160,7 @@ def main(site: Path) -> int:
                             + f"nav: {json.dumps(navigation())}\n", encoding="utf-8")
         subprocess.run(["mkdocs", "build", "--quiet", "--config-file", settings, "--site-dir",
                         site], check=True)
+    hide_sources_from_search(site)
     broken = broken_links(site)
     print(*broken, sep="\n", end="\n" if broken else "", file=sys.stderr)
     return 1 if broken else 0
