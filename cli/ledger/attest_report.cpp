@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "base/text/plain_text.hpp"
@@ -20,10 +21,20 @@ const std::string* job_of(const verify::BundleReport& found) {
                                     : &found.attestations.front().attestation.invocation.job;
 }
 
+/// The bundle is that of a check, whose replicas have outvoted the Slurm job's own run.
+bool is_job_wrong(const verify::JobVerdict& verdict) {
+  return verdict.job.starts_with("check-") &&
+         std::ranges::count(verdict.invalid, 0U, &verify::Invocation::replica) != 0;
+}
+
+bool is_invalid(const verify::BundleReport& found, const verify::Invocation& invocation) {
+  return found.verdict && std::ranges::count(found.verdict->verdict.invalid, invocation) != 0;
+}
+
 std::string conclusion(const verify::BundleReport& found) {
   if (!found.holds()) {
     const std::size_t count = found.failures.size();
-    return fmt::format("NOT VERIFIED: {} failed\n", base::counted(count, "check"));
+    return fmt::format("NOT VERIFIED: {}\n", base::counted(count, "problem"));
   }
   if (!found.verdict) {
     return fmt::format("valid: {}, no verdict, so the result is unverified\n",
@@ -33,9 +44,13 @@ std::string conclusion(const verify::BundleReport& found) {
   const core::Assurance assurance = verify::proven_assurance(found);
   if (!assurance.is_verified()) {
     const bool is_alone = assurance.level == core::AssuranceLevel::node_record;
-    return fmt::format("the evidence is intact, but the result {} is {}\n{}", to_text(verdict.canonical),
-                       verify::assurance_text(assurance),
+    return fmt::format("the evidence is intact, but the result {} is {}\n{}",
+                       to_text(verdict.canonical), verify::assurance_text(assurance),
                        is_alone ? fmt::format("     = help: {}\n", verify::comparison_hint) : "");
+  }
+  if (is_job_wrong(verdict)) {
+    return fmt::format("the evidence is intact, and the Slurm job is WRONG: {} agree against it\n",
+                       base::counted(assurance.compared_with + 1, "node"));
   }
   std::string text = fmt::format(
       "verified{}: {} for the canonical result {}\n", verdict.unverified.empty() ? "" : " in part",
@@ -104,6 +119,7 @@ Json to_json(const verify::CheckedVerdict& checked, std::uint32_t quorum) {
             {"invalid", invocations_json(verdict.invalid)},
             {"outputs", outputs_json(verdict.outputs)},
             {"nodes_behind", quorum}};
+  if (is_job_wrong(verdict)) json["job_is_wrong"] = true;
   for (const verify::UnverifiedPart& each : verdict.unverified) {
     json["unverified"].push_back(Json{{"path", each.path}, {"part", each.part}});
   }
@@ -119,8 +135,9 @@ std::string to_text(const AttestReport& report) {
       fmt::format("{}: {}\n", report.bundle, job != nullptr ? "job " + *job : "unknown job");
   for (const verify::CheckedAttestation& each : found.attestations) {
     text +=
-        fmt::format("  line {}  {}  {}, {}\n", each.line, to_text(each.attestation.invocation),
-                    each.attestation.node, base::counted(each.attestation.outputs.size(), "file"));
+        fmt::format("  line {}  {}  {}, {}{}\n", each.line, to_text(each.attestation.invocation),
+                    each.attestation.node, base::counted(each.attestation.outputs.size(), "file"),
+                    is_invalid(found, each.attestation.invocation) ? ", invalid" : "");
   }
   if (found.verdict) {
     const verify::JobVerdict& verdict = found.verdict->verdict;

@@ -136,7 +136,8 @@ Result<void> check_signature(const AttestVerifyArguments& arguments,
   if (!text && text.error().code != ErrorCode::not_found) return text.error();
   if (!text) {
     if (arguments.archive_keys.empty()) {
-      report.found.notes.emplace_back("the archive itself is not signed");
+      report.found.notes.emplace_back(
+          "the archive itself is not signed, so only its attested files are verified");
     } else {
       report.found.failures.push_back({.check = "archive",
                                        .line = 0,
@@ -200,14 +201,16 @@ Result<AttestReport> verify(const AttestVerifyArguments& arguments) {
   AttestReport report;
   report.bundle = bundle->name;
   const verify::BundleDemands demands{.verdict = !arguments.without_verdict,
-                                      .least_quorum = arguments.least_quorum};
+                                      .least_quorum = arguments.least_quorum,
+                                      .has_archive = archive.has_value()};
   report.found = verify::check_bundle(*lines, *trust, demands, *files);
   if (archive) {
     report.archive = arguments.archive;
-    verify::check_archive(*archive, base::sha256(bundle->text), report.found);
     if (auto checked = check_signature(arguments, *trust, report); !checked) {
       return checked.error();
     }
+    archive->is_signed = !report.archive_comment.empty();
+    verify::check_archive(*archive, base::sha256(bundle->text), report.found);
   }
   return report;
 }

@@ -134,6 +134,7 @@ class Verify(AttestTest):
         text = self.holds()
         self.assertIn("42.intoto.jsonl: job 42\n", text)
         self.assertIn("line 2  42.2.0  https://nexapod.example/node/2, 2 files\n", text)
+        self.assertIn("line 3  42.3.0  https://nexapod.example/node/3, 2 files, invalid\n", text)
         self.assertIn(f"line 4  verdict by https://{COORDINATOR}, 2023-11-14T22:15:00Z\n", text)
         self.assertTrue(text.endswith("verified: 2 nodes for the canonical result 42.1.0\n"))
 
@@ -339,6 +340,16 @@ class Archives(AttestTest):
                            says=["'out/result.bin' does not match the digest listed",
                                  "'out/result.bin' does not match the digest in the attestation",
                                  "the signature of '42.tar' does not match any given key"])
+
+    def test_a_file_that_no_node_attests_needs_the_archive_s_signature(self):
+        self.write("42/summary.txt", b"added later")
+        self.succeeds("attest", "archive", "42", "--out", "bare.tar")
+        self.does_not_hold("--archive", "bare.tar", bundle=None,
+                           says="'summary.txt' is neither attested nor signed")
+        self.succeeds("attest", "archive", "42", "--out", "signed.tar", "--key", "c.key")
+        text = self.holds("--archive", "signed.tar", bundle=None)
+        self.assertIn("no node attests 'summary.txt'", text)
+        self.assertNotIn("not given for comparison", text)
 
     def test_a_signature_may_be_demanded(self):
         self.succeeds("attest", "archive", "42", "--out", "bare.tar")

@@ -225,31 +225,56 @@ class ArchiveCheck {
     const bool is_whole = outputs->size() == 1 && outputs->front().name == "outputs.tree" &&
                           !present_.contains("outputs.tree") && !archive_.bundle_name.empty();
     if (is_whole) return check_tree(outputs->front().sha256);
-    for (const OutputFile& output : *outputs) compare(output, "in the attestation");
+    std::set<std::string> names;
+    for (const OutputFile& output : *outputs) {
+      names.insert(output.name);
+      compare(output, "in the attestation");
+    }
+    for (const std::string& name : files_beside(names)) {
+      if (archive_.is_signed) {
+        report_.notes.push_back("no node attests '" + name + "'");
+      } else {
+        fail("'" + name + "' is neither attested nor signed",
+             "anyone could have added it; the archive's signature is in a file named *.minisig");
+      }
+    }
   }
 
  private:
+  [[nodiscard]] std::string job() const {
+    const std::string& bundle = archive_.bundle_name;
+    return bundle.empty() ? "" : bundle.substr(0, bundle.size() - bundle_suffix.size());
+  }
+
+  /// The files that are neither among these outputs nor part of the evidence.
+  [[nodiscard]] std::vector<std::string> files_beside(const std::set<std::string>& outputs) const {
+    const std::string evidence = job() + ".evidence/";
+    std::vector<std::string> names;
+    for (const OutputFile& file : archive_.files) {
+      if (!outputs.contains(file.name) && file.name != manifest_name &&
+          file.name != archive_.bundle_name && !file.name.starts_with(evidence))
+        names.push_back(file.name);
+    }
+    return names;
+  }
+
   /// For a result with no files, or with more than an attestation can list.
   void check_tree(const core::Digest& attested) {
-    const std::string& bundle = archive_.bundle_name;
-    const std::string job = bundle.substr(0, bundle.size() - bundle_suffix.size());
-    const std::string name = job + std::string(tree_suffix);
+    const std::string name = job() + std::string(tree_suffix);
     const auto text = archive_.trees.find(name);
     if (text == archive_.trees.end()) return fail("'" + name + "' is missing", "");
     const auto entries = parse_tree_entries(text->second);
     if (!entries || base::digest_of(*entries) != attested) {
       return fail("'" + name + "' does not match the digest in the attestation", "");
     }
-    std::set<std::string> names{std::string(manifest_name), bundle};
+    std::set<std::string> names;
     for (const base::TreeEntry& entry : *entries) {
       if (entry.kind != base::TreeEntryKind::file) continue;
       names.insert(entry.name);
       compare({.name = entry.name, .sha256 = entry.sha256}, "in the attested tree");
     }
-    for (const OutputFile& file : archive_.files) {
-      if (names.contains(file.name) || file.name.starts_with(job + ".evidence/")) continue;
-      fail("'" + file.name + "' is not in the attested tree", "");
-    }
+    for (const std::string& other : files_beside(names))
+      fail("'" + other + "' is not in the attested tree", "");
   }
 
   void fail(std::string message, std::string hint) {

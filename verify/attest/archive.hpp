@@ -23,6 +23,7 @@ struct Archive {
   std::string bundle_name;                     ///< empty where there is no bundle
   std::string bundle;                          ///< its text
   std::map<std::string, std::string> trees{};  ///< the text of each `JOB.evidence/tree.json`
+  bool is_signed = false;                      ///< by a trusted key; the caller verifies that
 };
 
 /// Reads a folder, or an archive of tar (packed with gzip or not) without writing to disk.
@@ -33,8 +34,9 @@ core::Result<Archive> read_archive(const std::string& path);
 
 /// Adds to the report what does not hold (`archive`): the list names exactly the files that are
 /// there, with their digests; the bundle has the given digest; the files that were attested are all
-/// there as they were attested. If the attestation has one digest for all outputs, the archive's
-/// `tree.json` must have that digest and list exactly the other files.
+/// there as they were attested; an unsigned archive has no other outputs. If the attestation has
+/// one digest for all outputs, the archive's `tree.json` must have that digest and list exactly the
+/// other files.
 void check_archive(const Archive& archive, const core::Digest& bundle, BundleReport& report);
 
 /// Writes a folder with its bundle as a tar archive, with a new SHA256SUMS before the other files,

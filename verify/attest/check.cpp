@@ -168,7 +168,7 @@ BundleReport check_bundle(std::span<const BundleLine> lines, const BundleTrust& 
   for (const BundleLine& line : lines) reader.read(line);
   check_one_job(report);
   check_verdict(demands, report);
-  check_files(files, report);
+  check_files(files, demands, report);
   return report;
 }
 

@@ -29,6 +29,7 @@ struct BundleTrust {
 struct BundleDemands {
   bool verdict = true;             ///< that there is a verdict
   std::uint32_t least_quorum = 1;  ///< so many distinct keys behind the canonical result
+  bool has_archive = false;        ///< `check_archive` follows, and compares all files
 };
 
 /// A file that somebody holds, to be compared with what was attested.

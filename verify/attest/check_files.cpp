@@ -94,7 +94,8 @@ class FileCheck {
 
 }  // namespace
 
-void check_files(std::span<const HeldFile> files, BundleReport& report) {
+void check_files(std::span<const HeldFile> files, const BundleDemands& demands,
+                 BundleReport& report) {
   const std::vector<OutputFile>* outputs = report.outputs();
   if (outputs == nullptr) {
     if (files.empty()) return;
@@ -106,7 +107,7 @@ void check_files(std::span<const HeldFile> files, BundleReport& report) {
   }
   FileCheck check(*outputs, report);
   for (const HeldFile& file : files) check.compare(file);
-  check.note_what_was_not_given();
+  if (!demands.has_archive) check.note_what_was_not_given();
 }
 
 }  // namespace nexa::verify

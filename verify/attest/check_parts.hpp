@@ -20,6 +20,7 @@ void check_one_job(BundleReport& report);
 void check_verdict(const BundleDemands& demands, BundleReport& report);
 
 /// The files that somebody holds have the digests of the canonical result.
-void check_files(std::span<const HeldFile> files, BundleReport& report);
+void check_files(std::span<const HeldFile> files, const BundleDemands& demands,
+                 BundleReport& report);
 
 }  // namespace nexa::verify

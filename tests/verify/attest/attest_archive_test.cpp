@@ -100,7 +100,8 @@ TEST(Archive, EveryDifferenceIsTold) {
   EXPECT_EQ(problems(folder.path()), "missing manifest SHA256SUMS\n");
   folder.put("SHA256SUMS", *read_archive(folder.packed())->manifest);
   folder.put("extra", "x");
-  EXPECT_EQ(problems(folder.path()), "'extra' is not listed in SHA256SUMS\n");
+  EXPECT_EQ(problems(folder.path()),
+            "'extra' is not listed in SHA256SUMS\n'extra' is neither attested nor signed\n");
   std::filesystem::remove(folder.path() + "/extra");
   folder.put("out/result.bin", "a forged result\n");
   EXPECT_EQ(problems(folder.path()),
