@@ -958,7 +958,13 @@ paths:
           description: Success
           content:
             application/json:
-              schema: {type: object, required: [text], properties: {text: {type: string}}}
+              schema:
+                type: object
+                required: [text]
+                properties:
+                  text: {type: string}
+                  node_keys: {type: array, items: {type: string}}
+                  verifier_key: {type: string}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/checks/{slurm_job}/repeats:
     post:

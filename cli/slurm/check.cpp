@@ -189,14 +189,24 @@ core::Result<Answered> checks_of(protocol::Client& client, const CheckArguments&
   }
 }
 
-core::Result<void> save_attestation(protocol::Client& client, const CheckArguments& given) {
+core::Result<void> save_attestation(protocol::Client& client, const CheckArguments& given,
+                                    const GlobalOptions& options) {
   if (given.jobs.size() != 1) {
     return core::make_error(core::ErrorCode::invalid_argument,
                             "--attestation needs exactly one job");
   }
   const auto bundle = client.call("check.attestation", Answered{{"slurm_job", given.jobs.front()}});
-  return bundle ? base::write_file(given.attestation, text_in(bundle->result, "text"))
-                : bundle.error();
+  if (!bundle) return bundle.error();
+  auto written = base::write_file(given.attestation, text_in(bundle->result, "text"));
+  // An older nexad sends no keys.
+  if (!written || options.quiet || !bundle->result.contains("verifier_key")) return written;
+  std::string keys;
+  for (const Answered& key : member(bundle->result, "node_keys")) {
+    if (key.is_string()) keys += " --key " + key.get<std::string>();
+  }
+  base::print_note("note", "to verify it: nexa attest verify " + given.attestation + keys +
+                               " --verifier " + text_in(bundle->result, "verifier_key"));
+  return {};
 }
 
 /// Returns the numbers of the new checks. With --wait, it first waits for the job's own check.
@@ -254,8 +264,8 @@ int show_checks(const CheckArguments& given, const GlobalOptions& options) {
   if (!repeats) return report_call_error(repeats.error(), options);
   const auto answer = checks_of(link->client, given);
   if (!answer) return report_call_error(answer.error(), options);
-  if (auto saved =
-          given.attestation.empty() ? core::Result<void>() : save_attestation(link->client, given);
+  if (auto saved = given.attestation.empty() ? core::Result<void>()
+                                             : save_attestation(link->client, given, options);
       !saved)
     return report_call_error(saved.error(), options);
   const int code = print_answer(question, *answer, options);

@@ -11,6 +11,7 @@
 #include "daemon/api/calls.hpp"
 #include "daemon/api/named_checks.hpp"
 #include "daemon/verify/check_evidence.hpp"
+#include "daemon/verify/node_assessment.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -198,10 +199,12 @@ void call_check_attestation(Call&& call) {
     return refuse(call, core::ErrorCode::conflict,
                   "job " + *name + " has no attestation, because an earlier run was not observed");
   }
-  const auto text = attestation_of(check, call.events.cluster(), call.keys,
+  const auto made = attestation_of(check, call.events.cluster(), call.keys,
                                    CheckFiles(call.events.state().checks()));
-  if (!text) return refuse(call, text.error());
-  answer_with(call, {{"text", *text}});
+  if (!made) return refuse(call, made.error());
+  answer_with(call, {{"text", made->text},
+                     {"node_keys", made->node_keys},
+                     {"verifier_key", call.keys.coordinator().key().to_text()}});
 }
 
 void call_check_report(Call&& call) {
@@ -216,8 +219,11 @@ void call_check_report(Call&& call) {
   for (const NodeRecord& node : cluster.nodes()) {
     if (node.agent || node.removed) continue;
     const auto tally = checks.by_node().find(node.id);
+    const std::string status = assessment_of(cluster, node, "").status;
+    const bool is_suspect =
+        checks.history().is_suspect(node.id) || status == "suspect" || status == "faulty";
     result["nodes"].push_back(
-        tally_row({{"node", node.node.name}, {"suspect", checks.history().is_suspect(node.id)}},
+        tally_row({{"node", node.node.name}, {"suspect", is_suspect}},
                   tally == checks.by_node().end() ? CheckTally() : tally->second));
   }
   for (const auto& [key, tally] : checks.by_program()) {

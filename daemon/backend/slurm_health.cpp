@@ -176,7 +176,7 @@ bool SlurmHealth::breaker_allows(const NodeRecord& node, bool was_spared) const 
 }
 
 std::string SlurmHealth::reason_for(const NodeRecord& node, const validator::Loss& fault) const {
-  std::string reason = evidence_text(fault.evidence, fault.job);
+  std::string reason = evidence_text(events_.cluster(), fault.evidence, fault.job);
   const JobRecord* const job = events_.cluster().find(fault.job);
   if (job != nullptr && job->control && !job->replicas.empty()) {
     constexpr std::size_t longest_output = 4096;

@@ -33,8 +33,8 @@ nlohmann::ordered_json details_of(const CheckRecord& check, const CheckFiles& fi
                                        : details_of_replica(check, files, last->number);
 }
 
-core::Result<std::string> attestation_of(const CheckRecord& check, const Cluster& cluster,
-                                         const Keys& keys, const CheckFiles& files) {
+core::Result<CheckAttestation> attestation_of(const CheckRecord& check, const Cluster& cluster,
+                                              const Keys& keys, const CheckFiles& files) {
   const bool is_confirmed = check.outcome == validator::checks::Outcome::confirmed;
   if (!is_confirmed && !check.is_outvoted()) {
     return core::make_error(core::ErrorCode::conflict,
@@ -96,7 +96,10 @@ core::Result<std::string> attestation_of(const CheckRecord& check, const Cluster
                         .partial = !evidence.unverified.empty()};
   auto bundle = make_bundle(evidence, keys.coordinator());
   if (!bundle) return bundle.error();
-  return std::move(bundle->text);
+  CheckAttestation made{.text = std::move(bundle->text), .node_keys = {}};
+  for (const EvidenceReplica& replica : evidence.replicas)
+    made.node_keys.insert(replica.key.to_text());
+  return made;
 }
 
 }  // namespace nexa::daemon

@@ -41,7 +41,7 @@ void assess_penalty(const Cluster& cluster, const NodeRecord& node,
                     const validator::NodeStanding& standing, Assessment& found) {
   const validator::Loss& fault = standing.attribution.fault;
   if (fault.evidence != Evidence::none && (node.quarantine || standing.attribution.spared)) {
-    add_finding(found, "faulty", evidence_text(fault.evidence, fault.job));
+    add_finding(found, "faulty", evidence_text(cluster, fault.evidence, fault.job));
   } else if (node.quarantine) {
     add_finding(found, "penalized",
                 fmt::format("no confirmed fault (reason: {}, {} strikes)",
@@ -70,9 +70,10 @@ void assess_tests(const Cluster& cluster, const NodeRecord& node, Assessment& fo
   }
   if (!is_fenced) return;
   if (const CheckRecord* const check = owed_check(cluster, node.screening)) {
-    add_finding(found, "suspect", "has yet to repeat Slurm job " + check->job.slurm_name());
+    add_finding(found, "suspect",
+                "has yet to pass a repeat of Slurm job " + check->job.slurm_name());
   } else if (const JobRecord* const job = owed_job(cluster, node.screening)) {
-    add_finding(found, "suspect", fmt::format("has yet to repeat job {}", job->id.value));
+    add_finding(found, "suspect", fmt::format("has yet to pass a repeat of job {}", job->id.value));
   }
 }
 
@@ -85,15 +86,18 @@ void assess_estimate(const Cluster& cluster, const NodeRecord& node, Assessment&
   if (estimate.is_suspect && (estimate.wrong_jobs.size() != 1 || estimate.record_score > 0)) {
     add_finding(found, "suspect", estimate_text(cluster, node));
   } else if (wrong_in && found.evidence.empty()) {
-    add_finding(found, "suspect", evidence_text(Evidence::outvoted, *wrong_in));
+    add_finding(found, "suspect", evidence_text(cluster, Evidence::outvoted, *wrong_in));
   }
 }
 
 }  // namespace
 
-std::string evidence_text(Evidence evidence, core::JobId job) {
-  if (validator::checks::is_check(job))
-    return fmt::format("outvoted in check {}", job.value - validator::checks::first_check_id + 1);
+std::string evidence_text(const Cluster& cluster, Evidence evidence, core::JobId job) {
+  if (validator::checks::is_check(job)) {
+    const CheckRecord* const check = cluster.checks().find(job);
+    return check != nullptr ? "outvoted in the check of Slurm job " + check->job.slurm_name()
+                            : "outvoted in a check that is no longer stored";
+  }
   switch (evidence) {
     case Evidence::outvoted:
       return fmt::format("outvoted in job {}", job.value);
@@ -146,7 +150,7 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
       const validator::Loss& last = known.losses.back();
       const std::size_t earlier = known.losses.size() - 1;
       add_finding(found, "suspect",
-                  evidence_text(last.evidence, last.job) +
+                  evidence_text(cluster, last.evidence, last.job) +
                       (earlier == 0 ? "" : fmt::format(", and {} earlier", earlier)));
     }
     add_finding(found, "suspect",
@@ -159,7 +163,7 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
   for (const core::UserId submitter : known.kept_off) {
     const std::string name = cluster.submitter_name(submitter);
     add_finding(found, "kept_off",
-                fmt::format("kept off the jobs of {}, where it lost repeatedly",
+                fmt::format("gets no replicas of {}, whose jobs it lost repeatedly",
                             viewer.empty() || viewer == name ? name : "another user"));
   }
   for (const validator::Loss& loss : known.kept_off_families) {
@@ -171,7 +175,7 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
   }
   if (known.fault.evidence != Evidence::none && !node.quarantine && !known.spared) {
     add_finding(found, "released",
-                "earlier fault: " + evidence_text(known.fault.evidence, known.fault.job));
+                "earlier fault: " + evidence_text(cluster, known.fault.evidence, known.fault.job));
   }
   return found;
 }

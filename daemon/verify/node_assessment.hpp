@@ -16,7 +16,7 @@ struct Assessment {
   bool breaker_open = false;  ///< faulty, and not quarantined
 };
 
-std::string evidence_text(validator::Evidence evidence, core::JobId job);
+std::string evidence_text(const Cluster& cluster, validator::Evidence evidence, core::JobId job);
 
 /// `viewer` is the only submitter that the evidence may name; empty: any.
 Assessment assessment_of(const Cluster& cluster, const NodeRecord& node, const std::string& viewer);

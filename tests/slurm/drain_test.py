@@ -236,7 +236,8 @@ class RepeatTest(DrainLab):
         value.write_text("2")
         self.assertEqual(self.lab.nexa("node", "screen", "n1", "--wait").returncode, 1)
         self.wait_until_drained("n1")
-        self.assertIn(f"has yet to repeat job {job}", self.node("n1")["assessment"]["evidence"])
+        self.assertIn(f"has yet to pass a repeat of job {job}",
+                      self.node("n1")["assessment"]["evidence"])
         value.write_text("1")
         self.lab.succeeds("node", "screen", "n1", "--wait")
         wait_until(lambda: not self.slurm_state("n1").startswith("drain"))
