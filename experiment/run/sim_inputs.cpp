@@ -92,7 +92,7 @@ class Loader {
          formats::unused_settings(inputs_.spec, inputs_.platform)) {
       inputs_.notes.push_back(formats::warning_line(setting));
     }
-    std::ranges::move(price_warnings(inputs_.spec, inputs_.platform),
+    std::ranges::move(credit_warnings(inputs_.spec, inputs_.platform),
                       std::back_inserter(inputs_.notes));
     apply_requesters();
     enlist_attacker(inputs_.spec, inputs_.platform, diagnostics_);

@@ -110,14 +110,18 @@ void enlist_attacker(const formats::ScenarioSpec& spec, core::Platform& platform
                   "raise 'attacker.share', or add nodes that are neither trusted nor hostile");
 }
 
-std::vector<std::string> price_warnings(const formats::ScenarioSpec& spec,
-                                        const core::Platform& platform) {
-  if (!spec.credits || !spec.validation || !spec.validation->features().nodes_set_prices()) {
-    return {};
+std::vector<std::string> credit_warnings(const formats::ScenarioSpec& spec,
+                                         const core::Platform& platform) {
+  if (!spec.credits || !spec.validation) return {};
+  std::vector<std::string> warnings;
+  const core::Credits stake = spec.economy ? spec.economy->stake : core::Credits{};
+  if (stake < spec.credits->stake_per_replica) {
+    warnings.push_back("only trusted nodes can run replicas: 'credits.stake_per_replica' is " +
+                       base::to_text(spec.credits->stake_per_replica) +
+                       ", but 'economy.stake' is " + base::to_text(stake));
   }
   const auto policy = ledger::make_price_policy(spec.credits->price);
-  if (!policy) return {};
-  std::vector<std::string> warnings;
+  if (!policy || !spec.validation->features().nodes_set_prices()) return warnings;
   for (const core::NodeGroup& group : platform.groups) {
     const core::Credits highest =
         coordinator::PriceRange(*spec.credits, coordinator::rate_of(**policy, group.spec.tier))

@@ -20,8 +20,9 @@ std::vector<simulator::GroupAvailability> availability_of(const SimInputs& input
 void enlist_attacker(const formats::ScenarioSpec& spec, core::Platform& platform,
                      base::Diagnostics& diagnostics);
 
-/// One warning for each group whose price is above the highest that its tier pays.
-std::vector<std::string> price_warnings(const formats::ScenarioSpec& spec,
-                                        const core::Platform& platform);
+/// Warns if providers stake too little to run a replica, and of each group whose price is above the
+/// highest that its tier pays.
+std::vector<std::string> credit_warnings(const formats::ScenarioSpec& spec,
+                                         const core::Platform& platform);
 
 }  // namespace nexa::experiment

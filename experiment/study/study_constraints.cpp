@@ -28,6 +28,8 @@ double excess(double value, double bound) {
 /// because a few more may fail by chance. Journals of 0.2.0 have neither figure.
 double stranded_share(const Figures& figures, const Figures& of_default) {
   if (!figures.contains("jobs_finished") || !of_default.contains("jobs_finished")) return 0;
+  // Its waits and costs would be zero, and so the best.
+  if (figures.at("jobs_finished") == 0) return 1;
   const double usual = std::max(1.0, of_default.at("jobs_finished"));
   const double unfinished = figures.at("jobs_unfinished") - of_default.at("jobs_unfinished");
   const double missing = 0.99 * of_default.at("jobs_finished") - figures.at("jobs_finished");

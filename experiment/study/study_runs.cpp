@@ -58,10 +58,17 @@ Result<void> StudyRuns::try_out(bool is_quick) {
   // Some metrics exist only with enough jobs, so it takes the whole run to refuse one.
   formats::StudyBlock beginning = study_.training().front();
   beginning.prefix = 0.01;
-  if (is_quick && simulator_.run({{.baseline = 0, .places = {}}, &beginning})) return {};
+  if (is_quick) {
+    const auto figures = simulator_.run({{.baseline = 0, .places = {}}, &beginning});
+    if (figures && figures->at("jobs_finished") > 0) return {};
+  }
   const auto figures = simulator_.run({{.baseline = 0, .places = {}}, &study_.training().front()});
   if (!figures) return figures.error();
-  return {};
+  if (figures->at("jobs_finished") > 0) return {};
+  return core::make_error(
+      core::ErrorCode::invalid_argument,
+      "no job finishes under the default, so there is nothing to compare the points with",
+      "see the warnings above, or simulate the study's scenario with 'nexa sim run'");
 }
 
 std::string StudyRuns::key_of(const StudyRun& run) const {

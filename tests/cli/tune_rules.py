@@ -96,6 +96,15 @@ class Rules(daemon_lab.DaemonTest):
         self.assertIn("costs of providers are unknown", self.nexa("tune", study, "--check").stderr)
         self.assertFalse((self.folder / "out").exists())
 
+    def test_a_study_in_which_no_job_can_run_has_no_winner(self):
+        study = self.reward_study()
+        credits = CLUSTER["credits"] | {"stake_per_replica": 1}
+        nodes = [node | {"stake": 10} for node in CLUSTER["nodes"]]
+        self.write("cluster.yaml", json.dumps(CLUSTER | {"credits": credits, "nodes": nodes}))
+        for options in ([], ["--check"]):
+            self.fails(2, "tune", study, *options,
+                       says=["'economy.stake' is 0", "no job finishes under the default"])
+
     def test_mistakes_are_found_before_the_search(self):
         self.fails(2, "tune", self.reward_study(search={"grid_values": 3}), says="'sampler: grid'")
         self.fails(2, "tune", self.reward_study(), "--out", "missing/trials.h5", says="missing")
