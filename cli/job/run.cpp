@@ -147,8 +147,11 @@ class RunCommand {
     if (own_->own_folder_was_in_use() && !options_.quiet) {
       fmt::print(
           stderr,
-          "note: another run is in progress; this one uses a separate ledger and nodes in {}\n",
-          own_->state());
+          "note: another run is in progress; this one uses a separate ledger and nodes in {}\n"
+          "warning: its job IDs mean other jobs to later commands, {}\n",
+          own_->state(),
+          given_.own.keep ? "unless you pass that directory to --state"
+                          : "and its evidence is deleted at its end; see --keep and --archive");
     } else if (!given_.own.cluster.empty() && given_.own.state.empty() && !options_.quiet) {
       fmt::print(stderr, "note: this cluster's state is kept in {}; pass it to --state\n",
                  own_->state());

@@ -95,7 +95,7 @@ std::optional<AgentJoined> registration_of(const Call& call) {
   const std::string& name = joined.node.name;
   if (call.backends.slurm_node(name) != nullptr) {
     refuse(call, core::ErrorCode::conflict, "the node name '" + name + "' is taken",
-           "choose another name", "/name");
+           "choose another with --name", "/name");
     return std::nullopt;
   }
   joined.key = base::NoteKey(protocol::node_name(cluster.setup().name, name),

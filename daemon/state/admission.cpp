@@ -257,12 +257,11 @@ Result<void> check_balance(const Cluster& cluster, const JobDescription& job, co
   const ledger::Amount own = available_credits(cluster, user, "");
   const std::string what =
       tasks == 1 ? "the job" : "the " + std::to_string(tasks) + " jobs of the array together";
-  return blame(
-      core::ErrorCode::refused, "/price",
-      what + " may cost " + credits_text(cost) + ", and " + user + " has " + credits_text(own) +
-          " available",
-      "unused credits are refunded; an administrator can grant credits: nexa credit grant " + user +
-          " AMOUNT");
+  return blame(core::ErrorCode::refused, "/price",
+               what + " may cost " + credits_text(cost) + ", and " + user + " has " +
+                   credits_text(own) + " available",
+               "unused credits are refunded; lower the time limit, or ask for: nexa credit grant " +
+                   user + " AMOUNT");
 }
 
 Result<void> check_provider(const Cluster& cluster, const std::string& name,

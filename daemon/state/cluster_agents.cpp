@@ -155,7 +155,7 @@ Result<void> Cluster::check_joining(const AgentJoined& fact, core::Time now) con
   if (const NodeRecord* const known = find_node(name)) {
     if (!known->agent || known->node.owner != fact.node.owner || !known->removed) {
       return offer_error(ErrorCode::conflict, "/name", "the node name '" + name + "' is taken",
-                         "choose another name; to replace the key of your own agent, first run "
+                         "choose another with --name; to replace your agent's key, first run "
                          "'nexa node revoke " +
                              name + '\'');
     }

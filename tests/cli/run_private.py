@@ -254,6 +254,7 @@ class Ends(PrivateTest):
         done = self.nexa("run", "job.yaml", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("another run is in progress", done.stderr)
+        self.assertIn("its job IDs mean other jobs to later commands", done.stderr)
         self.assertEqual(list(self.folder.glob("nexa-run-*")), [], "it is removed at its end")
 
     def test_interrupted_it_cancels_and_stops_everything(self):
