@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <iterator>
+#include <utility>
 #include <vector>
 
 namespace nexa::core {
@@ -13,6 +14,21 @@ namespace nexa::core {
 template <class T, std::size_t few>
 class ShortList {
  public:
+  ShortList() = default;
+  ShortList(const ShortList&) = default;
+  ShortList& operator=(const ShortList&) = default;
+  /// A move leaves an empty list, because tables reuse the records that were moved out of them.
+  ShortList(ShortList&& other) noexcept { *this = std::move(other); }
+  ShortList& operator=(ShortList&& other) noexcept {
+    if (this == &other) return *this;
+    size_ = other.size_;
+    few_ = std::move(other.few_);
+    many_ = std::move(other.many_);
+    other.clear();
+    return *this;
+  }
+  ~ShortList() = default;
+
   void push_back(const T& item) { grow() = item; }
   /// An item more, at the end: a fresh one, or what was left there by `clear`, which may own memory
   /// that is worth to be used again.

@@ -45,6 +45,19 @@ TEST(ShortList, ErasesAsAVectorDoes) {
   }
 }
 
+TEST(ShortList, IsEmptyAndUsableAfterAMove) {
+  for (std::size_t size = 0; size < 5; ++size) {
+    std::vector<ShortList<std::uint64_t, 2>> lists(1);
+    for (std::uint64_t item = 0; item < size; ++item) lists[0].push_back(item);
+    const ShortList<std::uint64_t, 2> moved = std::move(lists[0]);
+    EXPECT_EQ(moved.size(), size);
+    ASSERT_TRUE(lists[0].empty());
+    for (std::uint64_t item = 0; item < size; ++item) lists[0].push_back(item);
+    EXPECT_EQ(std::vector<std::uint64_t>(lists[0].begin(), lists[0].end()),
+              std::vector<std::uint64_t>(moved.begin(), moved.end()));
+  }
+}
+
 TEST(ShortList, LeavesFewItemsWithTheirMemory) {
   ShortList<std::vector<int>, 1> list;
   list.grow().assign(100, 7);
