@@ -167,8 +167,12 @@ Result<void> pack_job(const StateFolder& state, core::JobId job, core::Time deci
     if (name.starts_with("unpacked.")) continue;  // left by a crash
     if (at->symlink_status(error).type() != std::filesystem::file_type::directory)
       return core::make_error(core::ErrorCode::limit_exceeded, name + " is no directory");
-    const auto files = read_replica_directory(at->path());
+    auto files = read_replica_directory(at->path());
     if (!files) return files.error();
+    // Only the executor and the examiner read these, and nexad writes them before each start.
+    std::erase_if(*files, [](const PackedFile& file) {
+      return file.name == "task.json" || file.name == "examination.json";
+    });
     std::erase_if(pack->replicas, [&](const PackedReplica& one) { return one.name == name; });
     pack->replicas.push_back(PackedReplica::of(name, *files));
   }

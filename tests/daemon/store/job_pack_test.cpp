@@ -60,6 +60,15 @@ TEST_F(Packs, KeepModesLinksAndEmptyDirectories) {
   EXPECT_TRUE(fs::is_empty(state_.scratch()));
 }
 
+TEST_F(Packs, LeaveOutTheTaskButNoOutputOfThatName) {
+  add_replica(1);
+  for (const char* const name : {"/task.json", "/outputs/task.json"})
+    std::ofstream(directory(1) + name) << "{}";
+  pack();
+  EXPECT_FALSE(files(1).kind_of("task.json"));
+  EXPECT_EQ(files(1).read("outputs/task.json", 100), "{}");
+}
+
 TEST_F(Packs, TakeALaterReplicaAndKeepTheEarlierOnes) {
   add_replica(1);
   add_replica(2);
