@@ -235,9 +235,8 @@ void add_attribution(base::Table<Fields>& table) {
               {validator::rule_set_names.begin(), validator::rule_set_names.end()}),
           "rule set; the others are those of releases 0.3.0 (lottery), which ignores measured "
           "speeds, and 0.1.0 (strikes) and 0.2.0 (attribution), which nodes can game")
-      .optional(
-          "partner_wait", inherited<Fields>(&ValidatorConfig::partner_wait), time_span(),
-          "longest time that a further replica waits for the busy node that was drawn for it")
+      .optional("partner_wait", inherited<Fields>(&ValidatorConfig::partner_wait), time_span(),
+                "longest time that a further replica waits for the busy node that was drawn for it")
       .optional("controls_per_loss", inherited<Fields>(&ValidatorConfig::controls_per_loss),
                 number({1, 1000}),
                 "number of control jobs that a suspect node must pass for each lost vote")
@@ -254,9 +253,8 @@ void add_attribution(base::Table<Fields>& table) {
       .optional("check_budget", inherited<Fields>(&ValidatorConfig::check_budget),
                 number({1, most_results}),
                 "maximum number of control jobs and audits that one submitter can cause at once")
-      .optional(
-          "check_share", inherited<Fields>(&ValidatorConfig::check_share_ppm), part_ppm(),
-          "fraction of a control job or audit that each job adds to its submitter's budget")
+      .optional("check_share", inherited<Fields>(&ValidatorConfig::check_share_ppm), part_ppm(),
+                "fraction of a control job or audit that each job adds to its submitter's budget")
       .optional("circuit_breaker", inherited<Fields>(&ValidatorConfig::breaker_ppm), part_ppm(),
                 "fraction of a tier that may be quarantined automatically; at least one node")
       .optional("control_interval", inherited<Fields>(&ValidatorConfig::control_interval),
