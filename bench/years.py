@@ -162,7 +162,11 @@ def main() -> None:
     with tempfile.TemporaryDirectory(prefix="nexa-years-") as name:
         work = Path(name)
         real = None if given.quick else RealJobs(given.build, work, 2000)
-        rows = start_rows(given.build, work, scale) + pause_rows(given.build, work, scale)
+        rows = []
+        for measure_rows in (pause_rows, start_rows):
+            measured = measure_rows(given.build, work, scale)
+            print(*map("; ".join, measured), sep="\n", flush=True)  # the next part takes long
+            rows += measured
         parts = [bench.machine_line(machine),
                  bench.table(["", "small", "large", "ratio", "target"], rows)]
         parts += [real.table()] if real else []
