@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schemas/study.schema.json
 #
 # How little can a mesh pay? Providers have costs from 0.1 to 0.9 per core hour, and each leaves
-# after three hours at a loss. A lower rate and fewer checks make a result cheaper, until wrong
+# after three hours at a loss. A lower rate and fewer audits make a result cheaper, until wrong
 # results get through, too many providers leave, or jobs wait.
 # `nexa tune configs/studies/reward.yaml` runs it; docs/tuning/studies.md explains the format.
 

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schemas/study.schema.json
 #
-# Matching, checks and rewards for the mesh of ../mesh.yaml, once it has 3,000 nodes in three tiers.
+# Matching, audits and rewards for the mesh of ../mesh.yaml, once it has 3,000 nodes in three tiers.
 # docs/tuning/tutorial.md runs it, and loads the result into nexad.
 
 name: three-tiers

@@ -85,6 +85,9 @@ class Pages(PageTest):
                       skip=["order-f1f4.yaml", "mpirun"])
         self.shell("nexa tune configs/studies/order-f1f4.yaml --check")
 
+    def test_rewards(self):
+        self.run_page("docs/tuning/rewards.md", 2)
+
     def test_formulas(self):
         document = "docs/tuning/formulas.md"
         self.run_page(document, 1, [("bargain.yaml", blocks(document, "yaml")[0])])
