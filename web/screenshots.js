@@ -37,7 +37,7 @@ const reports = {
     sections: '#variants',
     height: 875,
   },
-  'study-report': { command: 'tune lab-study.yaml', sections: '#holdout, #points', height: 900 },
+  'study-report': { command: 'tune lab-study.yaml', sections: '#holdout, #points', height: 835 },
 };
 
 const run = (cwd, program, words) => execFileSync(program, words, { cwd, stdio: 'pipe' });
@@ -54,8 +54,9 @@ async function report({ browser }, work, { command, sections, height }) {
   const page = join(work, 'page.html');
   run(work, process.env.NEXA, [...command.split(' '), '--report', page]);
   await browser.open(pathToFileURL(page).href, { width, height });
+  const [first] = sections.split(',');
   await browser.run(`document.head.appendChild(document.createElement('style')).textContent =
-    'main > section:not(${sections}) { display: none } ${sections} { margin-top: 0 }'`);
+    'main > section:not(${sections}) { display: none } ${first} { margin-top: 0 }'`);
   return capture(browser, height);
 }
 
@@ -71,7 +72,8 @@ async function suspects({ browser }, work) {
 /** The overview of a busy cluster, after it has caught a lying node. */
 async function dashboard(user) {
   const liar =
-    '  - {name: liar, tier: cpu, owner: eve, cores: 1, memory: 2 GiB, stake: 10, misbehaves: {as: lies}}\n';
+    '  - {name: liar, tier: cpu, owner: eve, cores: 1, memory: 2 GiB, stake: 10,' +
+    ' misbehaves: {as: lies}}\n';
   const cluster = readFileSync(join(root, 'configs/local.yaml'), 'utf8');
   const nexad = new Nexad(cluster.replace('nodes:\n', `nodes:\n${liar}`));
   try {
