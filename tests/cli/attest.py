@@ -124,7 +124,7 @@ class AttestTest(CommandTest):
         self.assertEqual((done.returncode, done.stderr), (1, ""), done.stdout)
         for text in [says] if isinstance(says, str) else says:
             self.assertIn(text, done.stdout)
-        self.assertRegex(done.stdout, r"NOT VERIFIED: \d+ checks? failed\n$")
+        self.assertRegex(done.stdout, r"NOT VERIFIED: \d+ problems?\n$")
         return done.stdout
 
 
