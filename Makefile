@@ -5,7 +5,8 @@ DEMO ?= configs/scenarios/demo.yaml
 
 .DEFAULT_GOAL := help
 .PHONY: help demo test test-full test-all test-vm build slurm slurm-demo mesh-demo bench fuzz \
-  docs diagrams screenshots format install package setup setup-test setup-test-full setup-slurm clean
+  docs diagrams screenshots format install package setup setup-test setup-test-full setup-slurm \
+  clean
 .NOTPARALLEL: # what installs packages does so alone; builds are parallel by themselves
 
 help: ## list the targets
