@@ -124,10 +124,13 @@ class Format3Screening(StoredChecks):
 
     def test_tests_estimates_and_repeats_are_kept(self):
         self.install()
+        # The text for people now names a check by its Slurm job.
+        nodes = json.loads(json.dumps(self.expected["nodes"]).replace(
+            "outvoted in check 2;", "outvoted in the check of Slurm job 5079;"))
         for _ in ("from the snapshot", "from the event log"):
             self.start_daemon()
             self.assert_finished_checks()
-            for node in self.expected["nodes"]:
+            for node in nodes:
                 self.assert_contains(self.node(node["name"]), node, node["name"])
             self.stop_daemon()
             self.assert_sound()
