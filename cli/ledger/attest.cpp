@@ -106,7 +106,7 @@ void add_registry_options(CLI::App& command, AttestVerifyArguments& arguments) {
 void add_attest_verify(CLI::App& attest, CommandContext& context) {
   CLI::App* verify = add_command(
       attest, "verify", "Verify a result's attestations, verdict and files offline",
-      "Exit code 0: verified; 1: a problem was found, and is reported. A result of one\n"
+      "Exit code 0: no problem; 1: a problem was found, and is reported. A result of one\n"
       "node can pass without being verified; --quorum 2 refuses it.\n"
       "KEY is a public key NAME+ID+BASE64, or a file with one key per line.\n\n"
       "Examples:\n"

@@ -1,6 +1,7 @@
 #include "experiment/study/study_runs.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -65,10 +66,12 @@ Result<void> StudyRuns::try_out(bool is_quick) {
   const auto figures = simulator_.run({{.baseline = 0, .places = {}}, &study_.training().front()});
   if (!figures) return figures.error();
   if (figures->at("jobs_finished") > 0) return {};
+  const auto notes = simulator_.read_workloads();
   return core::make_error(
       core::ErrorCode::invalid_argument,
       "no job finishes under the default, so there is nothing to compare the points with",
-      "see the warnings above, or simulate the study's scenario with 'nexa sim run'");
+      notes && !notes->empty() ? fmt::format("{}", fmt::join(*notes, "; "))
+                               : "simulate the study's scenario with 'nexa sim run'");
 }
 
 std::string StudyRuns::key_of(const StudyRun& run) const {
