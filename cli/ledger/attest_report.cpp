@@ -150,7 +150,7 @@ std::string to_text(const AttestReport& report) {
   if (!report.archive_comment.empty()) {
     text += "  archive signed: " + report.archive_comment + '\n';
   }
-  for (const std::string& note : found.notes) text += "  note: " + note + '\n';
+  for (const std::string& note : found.notes) text += "  note: " + base::plain_line(note) + '\n';
   for (const verify::BundleFailure& failure : found.failures) {
     text += bundle_failure_text(report, failure);
   }

@@ -350,6 +350,9 @@ class Archives(AttestTest):
         text = self.holds("--archive", "signed.tar", bundle=None)
         self.assertIn("no node attests 'summary.txt'", text)
         self.assertNotIn("not given for comparison", text)
+        self.write("42/\u009b2J", b"")
+        self.succeeds("attest", "archive", "42", "--out", "odd.tar", "--key", "c.key")
+        self.assertNotIn("\u009b", self.holds("--archive", "odd.tar", bundle=None))
 
     def test_a_signature_may_be_demanded(self):
         self.succeeds("attest", "archive", "42", "--out", "bare.tar")
