@@ -58,6 +58,8 @@ class ChecksTest(CheckTest):
         saved = self.lab.nexa("check", job, "--attestation", self.folder / "wrong.jsonl")
         command = saved.stderr.partition("to verify it: nexa ")[2].splitlines()[0].split()
         self.assertIn("the Slurm job is WRONG: 2 nodes agree", self.lab.succeeds(*command))
+        verdict = json.loads(self.lab.succeeds("--json", *command))["verdict"]
+        self.assertIs(verdict["job_is_wrong"], True)
         self.assertIn(str(job), [row["job"] for row in report["jobs"]])
         wrong_since = datetime.fromisoformat(self.node("n3")["assessment"]["wrong_since"])
         self.assertGreaterEqual((wrong_since - datetime.fromisoformat(report["since"])).days, 30)
