@@ -12,6 +12,7 @@
 #include "base/os/read_file.hpp"
 #include "base/os/run_program.hpp"
 #include "base/text/json_record.hpp"
+#include "base/text/shell.hpp"
 #include "base/text/values.hpp"
 #include "base/text/words.hpp"
 #include "cli/agent/agent_commands.hpp"
@@ -193,8 +194,9 @@ int join_agent(const AgentArguments& given, CommandContext& context) {
     base::print(fmt::format("your token for the dashboard and for further machines is in {}\n",
                             cell(*joined, "token_file")));
   }
-  base::print(fmt::format("start it with: nexa agent run{}\n",
-                          given.state.empty() ? "" : " --state " + shown(given.state)));
+  base::print(
+      fmt::format("start it with: nexa agent run{}\n",
+                  given.state.empty() ? "" : " --state " + shown(base::shell_word(given.state))));
   return exit_done;
 }
 

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text/shell.hpp"
+
 namespace nexa::cli {
 namespace {
 
@@ -51,12 +53,6 @@ _nexa_words "$command${option:+ $option}"
 _describe "$command" reply || _files
 )";
 
-std::string single_quoted(std::string_view text) {
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? "'\\''" : std::string(1, c == '\n' ? ' ' : c);
-  return quoted + '\'';
-}
-
 class WordTable {
  public:
   WordTable(const CommandDoc& root, bool with_descriptions)
@@ -70,7 +66,9 @@ class WordTable {
 
  private:
   [[nodiscard]] std::string entry(const std::string& word, const std::string& description) const {
-    return single_quoted(with_descriptions_ ? word + ':' + description : word);
+    std::string line = with_descriptions_ ? word + ':' + description : word;
+    std::ranges::replace(line, '\n', ' ');
+    return base::single_quoted(line);
   }
 
   void add_case(const std::string& key, const std::vector<std::string>& words) {

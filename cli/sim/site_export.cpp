@@ -15,6 +15,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/slurm_command.hpp"
 #include "base/text/loose_text.hpp"
+#include "base/text/shell.hpp"
 #include "base/text/slurm_config.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
@@ -213,10 +214,11 @@ int export_site(const SiteExportArguments& given, const GlobalOptions& options) 
       return report_error(written.error(), options);
   }
   const nlohmann::json document{{"schema", "nexa.site_export/1"}, {"files", paths}};
-  base::print(options.json
-                  ? document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n'
-                  : base::labelled_line("files", base::comma_separated(paths)) +
-                        base::labelled_line("next", "nexa sim run " + paths.back()));
+  base::print(
+      options.json
+          ? document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n'
+          : base::labelled_line("files", base::comma_separated(paths)) +
+                base::labelled_line("next", "nexa sim run " + base::shell_word(paths.back())));
   return exit_done;
 }
 

@@ -21,6 +21,7 @@
 #include "base/os/file_beside.hpp"
 #include "base/os/spare_inputs.hpp"
 #include "base/text/plain_text.hpp"
+#include "base/text/shell.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
@@ -139,14 +140,15 @@ std::string check_text(const formats::Study& study) {
 
 std::string next_step(const TuneFlags& flags, const experiment::StudyOutcome& outcome) {
   if (!outcome.is_complete) return {};
-  return '\n' + base::labelled_line(
-                    "next", fmt::format("nexa tune apply {} --out policy.yaml", flags.study));
+  return '\n' + base::labelled_line("next", fmt::format("nexa tune apply {} --out policy.yaml",
+                                                        base::shell_word(flags.study)));
 }
 
 int report_end(const experiment::StudyRuns& runs, const TuneFlags& flags,
                const GlobalOptions& options) {
   if (runs.error()) return report_error(*runs.error(), options);
-  fmt::print(stderr, "nexa: interrupted; continue with 'nexa tune {} --resume'\n", flags.study);
+  fmt::print(stderr, "nexa: interrupted; continue with 'nexa tune {} --resume'\n",
+             base::shell_word(flags.study));
   return StopSignals::signal_received() == SIGTERM ? exit_terminated : exit_interrupted;
 }
 

@@ -16,6 +16,7 @@
 #include <cstdlib>
 #include "base/os/atomic_file.hpp"
 #include "base/os/run_program.hpp"
+#include "base/text/shell.hpp"
 #include "base/text/values.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/errors.hpp"
@@ -204,8 +205,9 @@ core::Result<void> save_attestation(protocol::Client& client, const CheckArgumen
   for (const Answered& key : member(bundle->result, "node_keys")) {
     if (key.is_string()) keys += " --key " + key.get<std::string>();
   }
-  base::print_note("note", "to verify it: nexa attest verify " + given.attestation + keys +
-                               " --verifier " + text_in(bundle->result, "verifier_key"));
+  base::print_note("note", "to verify it: nexa attest verify " +
+                               base::shell_word(given.attestation) + keys + " --verifier " +
+                               text_in(bundle->result, "verifier_key"));
   return {};
 }
 

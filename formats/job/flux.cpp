@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/text/characters.hpp"
+#include "base/text/shell.hpp"
 #include "base/text/values.hpp"
 #include "core/plain_decimal.hpp"
 #include "formats/fields/field_helpers.hpp"
@@ -425,11 +426,7 @@ std::uint64_t count_tasks(const FluxTask& task, const FluxResources& resources,
 /// The command as a line of a shell script, whatever is in it.
 std::string shell_quoted(const std::vector<std::string>& command) {
   std::string line;
-  for (const std::string& argument : command) {
-    line += " '";
-    for (const char c : argument) line += c == '\'' ? std::string("'\\''") : std::string(1, c);
-    line += '\'';
-  }
+  for (const std::string& argument : command) line += ' ' + base::single_quoted(argument);
   return line;
 }
 

@@ -91,6 +91,8 @@ class Screening(BadNodeTest):
         self.until(lambda: named() == ["n5"])
         self.until(lambda: self.statuses() == {"n5": "suspect"}, 200)
         self.assertRegex(self.node("n5")["assessment"]["evidence"], r"\d+ jobs (crashed|failed)")
+        report = json.loads(self.lab.succeeds("--json", "check", "--report"))
+        self.assertEqual([row["node"] for row in report["nodes"] if row["suspect"]], ["n5"])
         self.until(lambda: self.node("n5")["controls"]["passed"] > 0)
         self.assertEqual(self.statuses(), {"n5": "suspect"})
         self.assertNotIn("drain", self.slurm_state("n5"))

@@ -3,6 +3,7 @@
 
 import json
 import os
+import shlex
 import shutil
 import socket
 import tempfile
@@ -55,8 +56,8 @@ class ChecksTest(CheckTest):
         self.assertEqual(self.statuses(), {"n3": "suspect"})
         report = json.loads(self.lab.succeeds("--json", "node", "report", "n3"))
         self.assertIn(f"check of Slurm job {job}", self.node("n3")["assessment"]["evidence"])
-        saved = self.lab.nexa("check", job, "--attestation", self.folder / "wrong.jsonl")
-        command = saved.stderr.partition("to verify it: nexa ")[2].splitlines()[0].split()
+        saved = self.lab.nexa("check", job, "--attestation", self.folder / "it's wrong.jsonl")
+        command = shlex.split(saved.stderr.partition("to verify it: nexa ")[2].splitlines()[0])
         self.assertIn("the Slurm job is WRONG: 2 nodes agree", self.lab.succeeds(*command))
         verdict = json.loads(self.lab.succeeds("--json", *command))["verdict"]
         self.assertIs(verdict["job_is_wrong"], True)
