@@ -9,6 +9,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -151,11 +152,11 @@ Result<void> write_key_file(const std::string& path, const NoteSigner& key) {
   SecretText text;
   put_private_text(key, text);
   // A key that was in use must not be lost, so an existing file is never replaced: the new one
-  // grows under another name, and is given its own only if that is free.
-  const std::string partial = path + ".partial";
-  const FileDescriptor file(
-      ::open(partial.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!file.is_open()) return system_error("create", partial, errno);
+  // grows under another name, and is given its own only if that is free. The other name is unique,
+  // so that neither a concurrent writer nor a killed one is in the way.
+  std::string partial = path + ".partial-XXXXXX";
+  const FileDescriptor file(::mkostemp(partial.data(), O_CLOEXEC));
+  if (!file.is_open()) return system_error("create", path, errno);
   Result<void> written = write_synced(file, partial, text.view());
   if (written && ::link(partial.c_str(), path.c_str()) != 0) {
     written = errno == EEXIST ? Error{.code = ErrorCode::conflict,

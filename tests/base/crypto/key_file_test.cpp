@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <future>
+#include <vector>
 
 #include "base/crypto/secrets.hpp"
 #include "tests/verify/attest/attest_vectors.hpp"
@@ -46,6 +48,31 @@ TEST(KeyFile, IsNeverReplaced) {
   EXPECT_EQ(scratch.names(), std::vector<std::string>{"node.key"});
   EXPECT_EQ(write_key_file(scratch.file("no/folder/key"), named_key()).error().code,
             ErrorCode::not_found);
+}
+
+TEST(KeyFile, OneOfConcurrentWritersWinsAndAllCanReadItsKey) {
+  const Scratch scratch;
+  const std::string path = scratch.file("node.key");
+  std::vector<std::future<bool>> writers(8);
+  for (std::future<bool>& writer : writers) {
+    writer = std::async(std::launch::async, [&] {
+      const auto written = write_key_file(path, named_key());
+      EXPECT_TRUE(written || written.error().code == ErrorCode::conflict);
+      EXPECT_TRUE(read_key_file(path).has_value());
+      return written.has_value();
+    });
+  }
+  int winners = 0;
+  for (std::future<bool>& writer : writers) winners += writer.get() ? 1 : 0;
+  EXPECT_EQ(winners, 1);
+  EXPECT_EQ(scratch.names(), std::vector<std::string>{"node.key"});
+}
+
+TEST(KeyFile, IsWrittenBesideWhatAKilledWriterLeft) {
+  const Scratch scratch;
+  const std::string left = scratch.file("node.key.partial", "PRIV");
+  EXPECT_TRUE(write_key_file(scratch.file("node.key"), named_key()));
+  EXPECT_EQ(bytes_of(left), "PRIV");
 }
 
 TEST(KeyFile, IsRefusedWhereOthersCouldReadOrPlaceIt) {
