@@ -51,6 +51,7 @@ class CheckState {
   [[nodiscard]] core::Time next_deadline() const {
     return deadlines_.empty() ? core::never : deadlines_.begin()->first;
   }
+  void note_repair(core::NodeId node) { history_.note_repair(node); }
   void pardon(core::NodeId node) { history_.pardon(node); }
   /// After a restore, so many IDs may belong to checks that were lost.
   void skip_ids(std::uint32_t count) {

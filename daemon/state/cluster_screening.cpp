@@ -175,6 +175,8 @@ Result<void> Cluster::on(const NodeFenced& fact, core::Time now) {
     add_owed_repeats(*this, node, fact.stage, node.screening.owed_repeats);
   if (fact.stage == FenceStage::to_drain || fact.stage == FenceStage::noted)
     note_fault(node.screening, first_wrong_result(*this, node), now);
+  if (fact.stage == FenceStage::passed && features().adds_up_evidence())
+    checks_.note_repair(node.id);
   node.screening.fence = next_fence(node.screening.fence, fact, now);
   if (fact.stage != FenceStage::testing) return {};
   // A quarantined node gets no control job. The host keeps other replicas off it until it passes.

@@ -119,6 +119,15 @@ TEST(NodeEstimates, AProgramStillFindsFaultsAfterTheFirstNodeWasRepaired) {
   EXPECT_EQ(site.suspects(), Numbers{3});
 }
 
+TEST(NodeEstimates, AProgramStillFindsFaultsAfterTheFirstNodePassedItsRetest) {
+  Site site;
+  for (int i = 0; i < 6; ++i) site.wrong({1});
+  site.history.note_right_result(core::NodeId{1}, 1);
+  site.history.note_repair(core::NodeId{1});
+  site.wrong({3});
+  EXPECT_EQ(site.suspects(), (Numbers{1, 3}));
+}
+
 TEST(NodeEstimates, AddCrashesToAWrongResultAndSampleTheNodeMore) {
   Site site;
   const checks::SamplingPolicy policy{.share_ppm = 1000};

@@ -227,14 +227,16 @@ void CheckHistory::forget_old_families() {
   for (std::size_t i = 0; i < most_families / 4; ++i) families_.erase(ages[i].second);
 }
 
+void CheckHistory::note_repair(core::NodeId node) {
+  if (estimates_.of(node).wrong_jobs.empty()) return;
+  for (auto& [key, family] : families_) {
+    if (std::ranges::count(family.common_losers, node) != 0) family.last_loser.reset();
+  }
+}
+
 void CheckHistory::pardon(core::NodeId node) {
   if (const auto found = nodes_.find(node); found != nodes_.end()) found->second.wrong_in.reset();
-  // Its losses are explained, so they do not make a later one elsewhere look like chance.
-  if (!estimates_.of(node).wrong_jobs.empty()) {
-    for (auto& [key, family] : families_) {
-      if (std::ranges::count(family.common_losers, node) != 0) family.last_loser.reset();
-    }
-  }
+  note_repair(node);
   estimates_.acquit(node);
   estimates_.set_finding(node, std::nullopt);
   follow_estimates();

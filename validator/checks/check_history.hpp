@@ -55,6 +55,8 @@ class CheckHistory {
   }
   /// Returns whether the node should be screened for it.
   bool set_finding(core::NodeId node, std::optional<evidence::RecordFinding> finding);
+  /// The node's losses are explained, so they do not make a later one elsewhere look like chance.
+  void note_repair(core::NodeId node);
   void pardon(core::NodeId node);
 
   [[nodiscard]] const evidence::NodeEstimates& estimates() const { return estimates_; }
