@@ -110,6 +110,14 @@ const JobRecord* owed_job(const Cluster& cluster, const NodeScreening& screening
   return nullptr;
 }
 
+bool has_failed_repeat(const Cluster& cluster, core::JobId check,
+                       const std::vector<core::NodeId>& nodes) {
+  return std::ranges::any_of(cluster.checks().records(), [&](const auto& entry) {
+    const std::optional<CheckRepeat>& repeat = entry.second.repeat;
+    return repeat && repeat->of == check && repeat->nodes == nodes && repeat->is_right == false;
+  });
+}
+
 RetestObstacle retest_obstacle(const Cluster& cluster, const NodeRecord& node) {
   if (is_drained_as_suspect(cluster, node.id))
     return {"ordinary jobs have made the node a suspect, so it needs a pardon before its retest"};
@@ -133,12 +141,7 @@ void count_repeat(const Cluster& cluster, const CheckRecord& repeat, NodeScreeni
   const bool is_unknown = !repeat.repeat->is_right &&
                           repeat.replicas.size() > repeat.repeat->inherited &&
                           repeat.replicas.back().report.finding.has_run;
-  const bool failed_before =
-      std::ranges::any_of(cluster.checks().records(), [&](const auto& entry) {
-        const std::optional<CheckRepeat>& other = entry.second.repeat;
-        return other && other->of == repeat.repeat->of && other->nodes == repeat.repeat->nodes &&
-               other->is_right == false;
-      });
+  const bool failed_before = has_failed_repeat(cluster, repeat.repeat->of, repeat.repeat->nodes);
   if (repeat.repeat->is_right.value_or(!is_unknown && !failed_before) &&
       std::ranges::count(passing, repeat.obstacle) == 0) {
     std::erase(screening.owed_repeats, repeat.repeat->of);

@@ -30,6 +30,10 @@ void add_owed_repeats(const Cluster& cluster, const NodeRecord& node, FenceStage
 const CheckRecord* owed_check(const Cluster& cluster, const NodeScreening& screening);
 const JobRecord* owed_job(const Cluster& cluster, const NodeScreening& screening);
 
+/// Whether a repeat of the check on exactly these nodes has given a wrong result.
+bool has_failed_repeat(const Cluster& cluster, core::JobId check,
+                       const std::vector<core::NodeId>& nodes);
+
 /// Why the last screening of a retest cannot clear the node.
 RetestObstacle retest_obstacle(const Cluster& cluster, const NodeRecord& node);
 

@@ -70,7 +70,10 @@ void assess_tests(const Cluster& cluster, const NodeRecord& node, Assessment& fo
   }
   if (!is_fenced) return;
   if (const CheckRecord* const check = owed_check(cluster, node.screening)) {
-    add_finding(found, "suspect",
+    const bool is_proven = check->outcome == validator::checks::Outcome::wrong &&
+                           check->nodes.size() == 1 &&
+                           has_failed_repeat(cluster, check->id, {node.id});
+    add_finding(found, is_proven ? "faulty" : "suspect",
                 "has yet to pass a repeat of Slurm job " + check->job.slurm_name());
   } else if (const JobRecord* const job = owed_job(cluster, node.screening)) {
     add_finding(found, "suspect", fmt::format("has yet to pass a repeat of job {}", job->id.value));

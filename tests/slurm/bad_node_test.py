@@ -127,6 +127,7 @@ class Checks(BadNodeTest):
         self.assertIn(f"the repeat of job {job}: n1 gave the job's result",
                       self.node("n1")["controls"]["problem"])
         self.wait_until_drained("n1")
+        self.assertEqual(self.statuses()["n1"], "faulty")
         self.kill_daemon()
         self.start_daemon()
         self.until(lambda: "slurm_state" in self.node("n1"))
