@@ -1,6 +1,7 @@
 #include "cli/sim/tune.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -91,41 +92,40 @@ formats::JournalHeader header_of(const formats::Study& study,
   return header;
 }
 
-/// `training[0].seeds: 5, now 8`, a line each.
-std::string changes_between(const formats::JournalHeader& before,
-                            const formats::JournalHeader& now) {
-  std::string text;
+/// Each as `training[0].seeds: 5, now 8`.
+std::vector<std::string> changes_between(const formats::JournalHeader& before,
+                                         const formats::JournalHeader& now) {
+  std::vector<std::string> changes;
   for (const auto& [place, value] : before) {
     const auto found = now.find(place);
     if (found == now.end()) {
-      text += fmt::format("  {}: {}, now removed\n", place, value);
+      changes.push_back(fmt::format("{}: {}, now removed", place, value));
     } else if (found->second != value) {
-      text += fmt::format("  {}: {}, now {}\n", place, value, found->second);
+      changes.push_back(fmt::format("{}: {}, now {}", place, value, found->second));
     }
   }
   for (const auto& [place, value] : now) {
-    if (!before.contains(place)) text += fmt::format("  {}: new, {}\n", place, value);
+    if (!before.contains(place)) changes.push_back(fmt::format("{}: new, {}", place, value));
   }
-  return text;
+  return changes;
 }
 
 /// Whether this process may go on with the journal.
 Result<void> check_journal(const formats::StudyJournal& journal,
                            const formats::JournalHeader& header, const TuneFlags& flags) {
-  if (journal.header().empty()) return {};
-  if (!flags.resume) {
-    return core::make_error(core::ErrorCode::conflict,
-                            fmt::format("'{}' already contains {} of this study", journal.path(),
-                                        base::counted(journal.size(), "run")),
-                            "use --resume to continue, or set another 'journal' to start again");
+  if (journal.header().empty() || flags.accept_changes) return {};
+  if (const auto changes = changes_between(journal.header(), header); !changes.empty()) {
+    return core::make_error(
+        core::ErrorCode::conflict,
+        fmt::format("the study has changed since '{}' was written: {}", journal.path(),
+                    fmt::join(changes, "; ")),
+        "use --accept-changes to continue; runs unaffected by the changes are kept");
   }
-  const std::string changes = changes_between(journal.header(), header);
-  if (changes.empty() || flags.accept_changes) return {};
-  return core::make_error(
-      core::ErrorCode::conflict,
-      fmt::format("the study has changed since '{}' was written:\n{}", journal.path(),
-                  changes.substr(0, changes.size() - 1)),
-      "use --accept-changes to continue; runs unaffected by the changes are kept");
+  if (flags.resume) return {};
+  return core::make_error(core::ErrorCode::conflict,
+                          fmt::format("'{}' already contains {} of this study", journal.path(),
+                                      base::counted(journal.size(), "run")),
+                          "use --resume to continue, or set another 'journal' to start again");
 }
 
 std::size_t worker_count(const TuneFlags& flags) {

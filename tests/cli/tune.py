@@ -137,9 +137,10 @@ class Studies(CommandTest):
         self.succeeds("tune", "study.yaml")
         before = len(self.runs())
         self.study(**{"to: 2": "to: 3"})
-        self.fails(1, "tune", "study.yaml", "--resume", says=[
-            "scenario.policy.order.a.tune.to: 2, now 3", "--accept-changes"])
-        self.succeeds("tune", "study.yaml", "--resume", "--accept-changes")
+        for options in ([], ["--resume"]):
+            self.fails(1, "tune", "study.yaml", *options, says=[
+                "written: scenario.policy.order.a.tune.to: 2, now 3", "--accept-changes"])
+        self.succeeds("tune", "study.yaml", "--accept-changes")
         self.assertGreater(len(self.runs()), before)
 
     def test_a_changed_file_makes_its_runs_anew(self):
