@@ -15,12 +15,14 @@ namespace nexa::cli {
 
 namespace {
 
-std::string judgement(const formats::Study& study, const experiment::HoldoutRow& row) {
+std::string judgement(const formats::Study& study, const experiment::HoldoutRow& row,
+                      const experiment::HoldoutRow& usual) {
   const tuner::Comparison& comparison = row.to_default;
   if (row.strands_jobs) return "leaves jobs unfinished";
   if (row.violation > 0) {
     return fmt::format("violates the constraints: {}", fmt::join(row.broken, ", "));
   }
+  if (usual.violation > 0) return "keeps the constraints, unlike the default";
   if (!comparison.is_distinguishable()) return "not distinguishable from the default";
   const bool is_less = comparison.difference < 0;
   return is_less != study.options().objectives.front().maximize ? "better than the default"
@@ -43,7 +45,7 @@ std::string holdout_text(const formats::Study& study, const experiment::StudyOut
                         : fmt::format("{} to {}", experiment::difference_text(comparison.low),
                                       experiment::difference_text(comparison.high)));
     const bool is_plain = is_default && row.violation == 0;
-    cells.push_back(is_plain ? "the default" : judgement(study, row));
+    cells.push_back(is_plain ? "the default" : judgement(study, row, outcome.holdout.front()));
     table.add(std::move(cells));
   }
   return table.text({}, 0);

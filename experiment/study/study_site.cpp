@@ -14,7 +14,8 @@
 namespace nexa::experiment {
 namespace {
 
-/// Empty if the hold-out shows a gain.
+/// Empty if the hold-out shows a gain, or that the point keeps constraints which the default does
+/// not.
 std::string holdout_warning(const formats::Study& study, const StudyOutcome& outcome,
                             std::size_t point) {
   const auto row = std::ranges::find(outcome.holdout, std::optional(point), &HoldoutRow::point);
@@ -22,6 +23,7 @@ std::string holdout_warning(const formats::Study& study, const StudyOutcome& out
     return "this point was not tested on a hold-out, so its gain may be noise";
   if (row->violation > 0 || row->strands_jobs)
     return "this point violates the study's constraints on the hold-out";
+  if (outcome.holdout.front().violation > 0) return {};
   const formats::StudyObjective& objective = study.options().objectives.front();
   const tuner::Comparison& change = row->to_default;
   const std::string figures =

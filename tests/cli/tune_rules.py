@@ -67,6 +67,16 @@ class Rules(daemon_lab.DaemonTest):
         without_holdout = self.study({"credits": {"reward": reward}}, name="other")
         self.assertRegex(self.document("tune", without_holdout)["formula_warnings"][0], warning)
 
+    def test_a_dearer_winner_is_not_worse_than_a_default_that_violates_the_constraints(self):
+        study = self.reward_study(
+            baselines={"stingy": {"credits": {"reward": "formula:value=(0.1 * price)"}}},
+            holdout=[{"name": "h", "seeds": 3}])
+        self.assertRegex(self.succeeds("tune", study),
+                         r"#\d .* \+\d.* keeps the constraints, unlike the default")
+        applied = self.nexa("tune", "apply", study)
+        self.assertEqual(applied.returncode, 0)
+        self.assertNotIn("worse", applied.stdout + applied.stderr)
+
     def test_the_slowest_group_of_providers_keeps_a_profit_too(self):
         study = self.reward_study()
         self.write("platform.yaml", PLATFORM + "  - {name: old, count: 2, owners: 2, owner: old, "

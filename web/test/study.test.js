@@ -121,6 +121,8 @@ test('the text says what was found, and what is not known', () => {
   assert.match(leadText(data), /#4, is better than the default: wait_s.mean differs by −46 %/);
   data.holdout[2].distinguishable = false;
   assert.match(leadText(data), /not distinguishable from the default/);
+  data.holdout[0].violation = 0.5;
+  assert.match(leadText(data), /#4, is within the constraints, unlike the default/);
   assert.match(leadText({ ...data, holdout: [], complete: false }), /nobody knows.+not come to/);
 });
 

@@ -5,8 +5,9 @@ import { count, counted } from '../format.js';
 import { figure, figureList } from '../summary.js';
 import { difference } from './scores.js';
 
-const verdictOf = (row, maximize) => {
+const verdictOf = (row, usual, maximize) => {
   if (row.violation > 0) return 'no good: it breaks the constraints';
+  if (usual.violation > 0) return 'within the constraints, unlike the default';
   if (!row.distinguishable) return 'not distinguishable from the default';
   return row.difference < 0 === !maximize ? 'better than the default' : 'worse than the default';
 };
@@ -26,7 +27,7 @@ export function leadText(data) {
   if (row) {
     sentences.push(
       `On workloads that it was not tuned on, the best of them, ${data.points[best].name}, is ` +
-        `${verdictOf(row, data.objectives[0].maximize)}: ${objective} differs by ` +
+        `${verdictOf(row, data.holdout[0], data.objectives[0].maximize)}: ${objective} differs by ` +
         `${difference(row.difference)} (${difference(row.low)} to ${difference(row.high)}).`,
     );
   } else {
