@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text/name_list.hpp"
+#include "base/text/words.hpp"
 #include "formats/fields/platform_limits.hpp"
 #include "formats/records/table_reader.hpp"
 #include "formats/slurm/conf_values.hpp"
@@ -143,19 +144,31 @@ class ConfReader {
 
   void add_nodes(const ConfLine& line) {
     std::map<std::size_t, std::uint32_t> line_after;  // by the earlier line of a node
+    const std::size_t before = conf.nodes.size();
+    std::vector<std::string> existing;
     for (std::string& name : names_in(line.front(), line.front().value)) {
       if (conf.nodes.size() == PlatformLimits::nodes) {
         return ConfValues(cluster_, error_)
             .fail(line.front(), fmt::format("there are more than {} nodes", PlatformLimits::nodes));
       }
       const auto [known, is_new] = node_numbers_.try_emplace(name, conf.nodes.size());
-      if (is_new) conf.nodes.push_back({std::move(name)});
+      if (is_new) {
+        conf.nodes.push_back({std::move(name)});
+      } else {
+        existing.push_back(std::move(name));
+      }
       std::uint32_t& own_line = conf.nodes[known->second].hardware;
       const auto [merged, is_first] =
           line_after.try_emplace(is_new ? SIZE_MAX : own_line, node_lines_.size());
       if (is_first)
         node_lines_.push_back(joined(is_new ? node_defaults_ : node_lines_[own_line], line));
       own_line = merged->second;
+    }
+    if (!existing.empty() && conf.nodes.size() > before) {
+      const std::vector<std::string_view> names(existing.begin(), existing.end());
+      conf.cautions.push_back(fmt::format(
+          "NodeName={} adds only {}, and redefines {}", line.front().value,
+          base::counted(conf.nodes.size() - before, "node"), base::compress_names(names)));
     }
   }
 

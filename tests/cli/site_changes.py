@@ -91,6 +91,7 @@ class Cautions(SiteTest):
                 ("set=PartitionName=short Nodes=n1", "none moves to the new partition 'short'"),
                 ("set=PartitionName=long Default=YES", "the new default partition 'long'"),
                 ("set=SchedulerParameters=bf_window=50000", "1 to 43200, so 1440 is used"),
+                ("set=NodeName=n[2-4] CPUs=1", "n[2-4] adds only 2 nodes, and redefines n2"),
                 ("set=PreemptMode=SUSPEND", "SUSPEND,GANG"),
                 ("policy=slurm:bf_interval=0", "bf_interval=0 is too small, so the policy uses 1"),
                 ("policy=slurm:bf_resolution=7200", "Slurm accepts at most 3600")):
