@@ -42,7 +42,8 @@ core::Time SlurmScheduler::rounded(core::Time time) const {
 
 /// On free resources, or on those of jobs that it may preempt. `selection_` says where.
 bool SlurmScheduler::can_start(const JobGroup& group, const NodeSet& nodes) {
-  return select_now(group, nodes) || (backfill_preempts_ && !find_victims(group, nodes).empty());
+  return select_now(group, nodes) ||
+         (may_preempt_in_backfill(group) && !find_victims(group, nodes).empty());
 }
 
 /// Collects the groups that have a job which could start now.
@@ -53,8 +54,8 @@ bool SlurmScheduler::find_hopeful(core::Time now) {
   for (auto& [key, group] : groups_) {
     group.earliest_start = now;
     group.planned = 0;
-    if ((group.least_cores > nodes_.free_cores() && !backfill_preempts_) || !group.fits_when_idle ||
-        reached_limit(group) != nullptr)
+    if ((group.least_cores > nodes_.free_cores() && !may_preempt_in_backfill(group)) ||
+        !group.fits_when_idle || reached_limit(group) != nullptr)
       continue;
     allowed_ = group.eligible;
     apply_reservations(group, now, allowed_);
@@ -83,7 +84,8 @@ bool SlurmScheduler::has_hopeful(std::uint32_t island, core::Time now) {
   for (std::vector<JobGroup*>& groups = hopeful_[island]; !groups.empty(); groups.pop_back()) {
     const JobGroup& group = *groups.back();
     if (group.earliest_start != now) continue;
-    const NodeSet& nodes = backfill_preempts_ ? group.eligible : with_room(group, group.eligible);
+    const NodeSet& nodes =
+        may_preempt_in_backfill(group) ? group.eligible : with_room(group, group.eligible);
     if (find_unpromised(group, now, nodes) && can_start(group, allowed_)) return true;
   }
   return false;
@@ -155,7 +157,7 @@ bool SlurmScheduler::backfill_job(Pass& pass, JobGroup& group, JobSlot slot) {
   const NodeSet& pool =
       group.batch == &unrestricted_ ? up_ : partition_nodes_[group.choice->partition];
   const bool is_member = group.batch->reservation != 0;
-  const core::Time not_before = backfill_preempts_ ? now : when_cores_suffice(group);
+  const core::Time not_before = may_preempt_in_backfill(group) ? now : when_cores_suffice(group);
   for (core::Time from = group.earliest_start, later{}; from <= horizon; from = later) {
     later = is_member ? core::never : plan_.next_release(from, from + group.time_limit, pool);
     const core::Time latest = is_member ? now : std::min(later, horizon);
@@ -209,11 +211,12 @@ core::Time SlurmScheduler::will_run(const JobGroup& group, core::Time now, core:
   nodes_.begin_trial(shape, allowed_);
   const auto fits = [&] { return fits_in_trial(shape, allowed_); };
   if (fits()) return now;
+  const bool preempts = may_preempt_in_backfill(group);
   const auto is_victim = [&](const Holding& holding) {
-    return backfill_preempts_ && holding.slot != MissingNodes::slot &&
+    return preempts && holding.slot != MissingNodes::slot &&
            may_preempt(group, running_.at(holding.slot));
   };
-  if (backfill_preempts_) {
+  if (preempts) {
     for (const Holding& holding : holdings_) {
       if (is_victim(holding)) nodes_.remove_in_trial(freed_by_preemption(holding));
     }

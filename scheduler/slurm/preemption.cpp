@@ -17,6 +17,15 @@ bool SlurmScheduler::may_preempt(const JobGroup& group, const RunningJob& victim
   return std::find(lower.begin(), lower.end(), victim.batch->qos) != lower.end();
 }
 
+/// False if no job can be its victim, which allows the same shortcuts as without preemption.
+bool SlurmScheduler::may_preempt_in_backfill(const JobGroup& group) const {
+  if (!backfill_preempts_) return false;
+  if (site_->preemption != core::Preemption::by_partition)
+    return !group.batch->preempted_qos.empty();
+  return std::ranges::any_of(site_->partitions,
+                             [&](const core::SitePartition& one) { return one.tier < group.tier; });
+}
+
 /// A suspended job keeps its memory and its GPUs.
 Holding SlurmScheduler::freed_by_preemption(Holding holding) const {
   if (running_.at(holding.slot).choice->preempt_mode == core::PreemptMode::suspend)

@@ -126,6 +126,7 @@ class SlurmScheduler {
   bool may_resume(JobSlot slot);
   void resume_jobs(core::Time now);
   [[nodiscard]] bool may_preempt(const JobGroup& group, const RunningJob& victim) const;
+  [[nodiscard]] bool may_preempt_in_backfill(const JobGroup& group) const;
 
   // backfill_pass.cpp
   bool can_start(const JobGroup& group, const NodeSet& nodes);
