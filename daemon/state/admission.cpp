@@ -6,6 +6,7 @@
 
 #include "base/crypto/sha256.hpp"
 #include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "core/model/job_request.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/node_prices.hpp"
@@ -228,8 +229,8 @@ Result<void> check_room(std::span<const NodeRecord> nodes, const JobDescription&
     return blame(core::ErrorCode::unsatisfiable, "/redundancy/distinct",
                  "the job needs " + std::to_string(needed) + " replicas on different " + lacking +
                      ", and there are too few",
-                 std::to_string(suitable) +
-                     " nodes can run it; request fewer replicas or a lower tier" +
+                 base::counted(suitable, "node") +
+                     " can run it; request fewer replicas or a lower tier" +
                      (job.capability.empty() ? "" : " or no capability"));
   }
   return {};
