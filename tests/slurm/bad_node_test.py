@@ -138,6 +138,24 @@ class Checks(BadNodeTest):
         self.until(lambda: not self.slurm_state("n1").startswith("drain"))
         self.assertEqual((self.home / "sum").read_text().count("\n"), 1)
 
+    def test_one_program_exposes_a_second_node_after_the_first_passed_its_retest(self):
+        self.change_cluster(screening={"share": 0, "memory": 0.05, "blas": str(self.faults.blas)})
+        self.addCleanup(self.change_cluster, screening={"share": 0, "memory": 0.05})
+        for node in ("n2", "n5"):
+            self.faults.switch_on(f"blas-{node}", "blas-steady")
+            job = self.checked(self.numpy + " > product", f"-w{node}")
+            self.assert_outcome(job, "wrong", "product")
+            self.faults.switch_on(f"blas-{node}")  # only an unsteady fault drains the node
+            # A screening that is still running may have seen the steady fault.
+            self.until(lambda: self.screen(node)[0] == "failed" and "fence" in self.node(node))
+            self.wait_until_drained(node)
+            self.faults.switch_on()
+            result, detail = self.screen(node)
+            self.assertEqual(result, "passed", detail)
+            self.until(lambda: not self.slurm_state(node).startswith("drain"))
+        for node in ("n2", "n5"):
+            self.lab.succeeds("node", "pardon", node, "--reason", "repaired")
+
     def test_a_user_repeats_a_confirmed_job_on_chosen_nodes(self):
         job = self.checked("sleep 0.1; date +%N | cut -c1 > /dev/null; " + self.numpy, "-wn3")
         self.assert_outcome(job, "confirmed")
