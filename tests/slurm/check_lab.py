@@ -1,7 +1,6 @@
 """Tests of checks on a cluster with default rules, whose slurmctld has no plugin."""
 
 import json
-import time
 
 from script_lab import ScriptTest
 from slurm_lab import NOBODY
@@ -39,9 +38,3 @@ class CheckTest(ScriptTest):
         nodes = json.loads(self.lab.succeeds("--json", "node", "list"))["nodes"]
         return {node["name"]: node["assessment"]["status"] for node in nodes
                 if node["assessment"]["status"] != "ok"}
-
-    def until(self, condition, seconds=60):
-        end = time.monotonic() + seconds
-        while not condition():
-            self.assertLess(time.monotonic(), end, self.slurm("squeue") + self.daemon_log())
-            time.sleep(0.1)

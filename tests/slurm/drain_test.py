@@ -130,14 +130,16 @@ class NodeFailureTest(DrainLab):
         wait_until(lambda: self.node(node).get("slurm_state") == seen)
 
     def test_a_node_that_goes_down_in_a_screening_is_suspect_and_is_not_crashed_again(self):
-        self.change_cluster(screening={"share": 0, "memory": 0.05,
-                                       "tests": [{"name": "load", "command": "sleep 600"}]})
+        started = self.write("started", "")
+        started.chmod(0o666)
+        load = {"name": "load", "command": f"echo yes > {started}; sleep 600"}
+        self.change_cluster(screening={"share": 0, "memory": 0.05, "tests": [load]})
         wait_until(lambda: self.node("n4").get("slurm_state") == "idle")
         self.lab.succeeds("node", "screen", "n4")
-        wait_until(lambda: self.slurm("squeue", "-h", "-wn4", "-tR"))
+        self.until(started.read_text, 240)  # Slurm calls the job running before it has begun
         self.lab.end(["n4"])  # or its slurmd would register again at once
         self.set_state("n4", "DOWN", "down")
-        wait_until(lambda: self.node("n4")["assessment"]["status"] == "suspect")
+        self.until(lambda: self.node("n4")["assessment"]["status"] == "suspect")
         self.assertIn("the node went down", self.node("n4")["assessment"]["evidence"])
         self.lab.start("n4")
         wait_until(lambda: self.node("n4")["controls"]["inconclusive"] == 2

@@ -40,6 +40,12 @@ class ScriptTest(UserTest):
                 self.fail(f"{self.slurm('squeue')}\n{self.output_of(job)}\n{self.daemon_log()}")
             time.sleep(0.2)
 
+    def until(self, condition, seconds=60):
+        end = time.monotonic() + seconds
+        while not condition():
+            self.assertLess(time.monotonic(), end, self.slurm("squeue") + self.daemon_log())
+            time.sleep(0.1)
+
     def output_of(self, job):
         path = self.home / f"slurm-{job}.out"
         return path.read_text(errors="replace") if path.exists() else ""
