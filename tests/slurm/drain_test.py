@@ -139,7 +139,8 @@ class NodeFailureTest(DrainLab):
         self.until(started.read_text, 240)  # Slurm calls the job running before it has begun
         self.lab.end(["n4"])  # or its slurmd would register again at once
         self.set_state("n4", "DOWN", "down")
-        self.until(lambda: self.node("n4")["assessment"]["status"] == "suspect")
+        # If nexad has stalled, it waits two more minutes for the result.
+        self.until(lambda: self.node("n4")["assessment"]["status"] == "suspect", 240)
         self.assertIn("the node went down", self.node("n4")["assessment"]["evidence"])
         self.lab.start("n4")
         wait_until(lambda: self.node("n4")["controls"]["inconclusive"] == 2
