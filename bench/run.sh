@@ -34,6 +34,7 @@ python3 "$here/jobs.py" "$build" "$@"
 python3 "$here/sweeps.py" "$build" "$@"
 /usr/bin/python3 "$here/content.py" "$build" "$@"  # with the system's NumPy
 python3 "$here/suspects.py" "$build" "$@"
+python3 "$here/suspect_rates.py" "$build" "$@"
 python3 "$here/screening.py" "$build" "$@"
 python3 "$here/instruction_forms.py" "$build" "$@"
 python3 "$here/agents.py" "$build" "$@"
