@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 
@@ -11,6 +12,9 @@ double relative_difference(double value, double reference);
 
 /// The ratio of positive figures that differ by so much: 1 for 0, 0 for -1.
 double ratio_of(double difference);
+
+/// With fewer blocks, the paired test cannot reach p <= 0.05.
+inline constexpr std::size_t least_blocks_to_distinguish = 6;
 
 /// How a policy does against another one on the same blocks.
 struct Comparison {

@@ -23,6 +23,8 @@ std::string judgement(const formats::Study& study, const experiment::HoldoutRow&
     return fmt::format("violates the constraints: {}", fmt::join(row.broken, ", "));
   }
   if (usual.violation > 0) return "keeps the constraints, unlike the default";
+  if (row.figures.size() < tuner::least_blocks_to_distinguish)
+    return fmt::format("unknown: needs {} blocks", tuner::least_blocks_to_distinguish);
   if (!comparison.is_distinguishable()) return "not distinguishable from the default";
   const bool is_less = comparison.difference < 0;
   return is_less != study.options().objectives.front().maximize ? "better than the default"

@@ -140,6 +140,11 @@ std::string check_text(const formats::Study& study) {
 
 std::string next_step(const TuneFlags& flags, const experiment::StudyOutcome& outcome) {
   if (!outcome.is_complete) return {};
+  const tuner::SearchResult& result = outcome.search;
+  if (!result.best.empty() && result.candidates[result.best.front()].violation > 0) {
+    return '\n' + base::labelled_line(
+                      "next", "no point keeps the constraints; relax one, or tune wider ranges");
+  }
   return '\n' + base::labelled_line("next", fmt::format("nexa tune apply {} --out policy.yaml",
                                                         base::shell_word(flags.study)));
 }

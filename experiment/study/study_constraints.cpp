@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "tuner/comparison.hpp"
+
 namespace nexa::experiment {
 namespace {
 
@@ -111,6 +113,12 @@ std::vector<std::string> gaps_of(const formats::Study& study, const tuner::Searc
     gaps.push_back(
         fmt::format("'runs: {}' is enough for only one point, on {} of the {} training blocks",
                     options.runs, blocks, options.blocks));
+  }
+  if (!study.holdout().empty() && study.holdout().size() < tuner::least_blocks_to_distinguish) {
+    gaps.push_back(
+        fmt::format("the hold-out needs at least {} blocks to show a gain, and has {}; give it "
+                    "more 'seeds' or 'parts'",
+                    tuner::least_blocks_to_distinguish, study.holdout().size()));
   }
   for (const StudyBound& bound : bounds_of(study)) {
     if (bound.confidence <= 0.5 || blocks >= least_blocks_for_spread) continue;

@@ -65,8 +65,9 @@ class Adversary(daemon_lab.DaemonTest):
         study = self.study(constraints=[{"figure": "wrong_accepted", "at_most": 1},
                                         {"figure": "turnaround_s.mean", "at_most": 1}],
                            holdout=[{"name": "h", "seeds": 2}], search={"runs": 3, "batch": 1})
-        self.assertIn("violates the constraints: turnaround_s.mean\n",
-                      self.nexa("tune", study).stdout)
+        said = self.nexa("tune", study).stdout
+        self.assertIn("violates the constraints: turnaround_s.mean\n", said)
+        self.assertNotIn("nexa tune apply", said)
 
     def test_a_second_attacker_is_refused(self):
         study = self.study(training=[{"name": "t", "attacker": {}}])

@@ -77,6 +77,15 @@ class Rules(daemon_lab.DaemonTest):
         self.assertEqual(applied.returncode, 0)
         self.assertNotIn("worse", applied.stdout + applied.stderr)
 
+    def test_a_hold_out_that_cannot_show_a_gain_is_named_before_the_search(self):
+        study = self.reward_study(holdout=[{"name": "h", "seeds": 5}])
+        self.assertIn("needs at least 6 blocks", self.nexa("tune", study, "--check").stderr)
+        self.assertIn("unknown: needs 6 blocks", self.succeeds("tune", study))
+        study = self.reward_study(name="six", holdout=[{"name": "h", "seeds": 6}])
+        done = self.nexa("tune", study)
+        self.assertIn("better than the default", done.stdout)
+        self.assertNotIn("6 blocks to", done.stderr)
+
     def test_the_slowest_group_of_providers_keeps_a_profit_too(self):
         study = self.reward_study()
         self.write("platform.yaml", PLATFORM + "  - {name: old, count: 2, owners: 2, owner: old, "
