@@ -2092,6 +2092,7 @@ components:
         diagnosis: {$ref: "#/components/schemas/Diagnosis"}
         disputed_stdout: {$ref: "#/components/schemas/StdoutDifference"}
         warnings: {type: array, items: {$ref: "#/components/schemas/Warning"}}
+        stderr_line: {type: string, description: The last line of the standard error}
         skipped_check: {type: string, enum: [spot_check, cross_class]}
         host_classes:
           type: object
@@ -2145,6 +2146,7 @@ components:
         assurance: {$ref: "#/components/schemas/Assurance"}
         replaced_us: {$ref: "#/components/schemas/Replaced"}
         warnings: {type: array, items: {$ref: "#/components/schemas/Warning"}}
+        stderr_line: {type: string, description: The last line of the standard error}
         damage: {type: string}
     Download:
       type: object
@@ -2326,6 +2328,14 @@ components:
                 type: object
                 required: [job, visible]
                 properties: {job: {type: integer}, visible: {type: boolean}}
+            outvoted_checks:
+              type: array
+              items:
+                type: object
+                required: [job, outcome, user, name, start_us, end_us]
+                properties:
+                  {job: {type: string}, outcome: {type: string}, user: {type: string},
+                   name: {type: string}, start_us: {type: integer}, end_us: {type: integer}}
             strikes:
               type: array
               items:

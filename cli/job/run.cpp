@@ -240,6 +240,10 @@ class RunCommand {
     }
     text += differences_text(verdict);
     std::string warnings = warnings_text(verdict);
+    // The tasks of an array mostly have the same.
+    if (verdict.contains("stderr_line") && !options_.quiet &&
+        !std::exchange(has_stderr_note_, true))
+      warnings += stderr_note(verdict);
     if (text_in(ended, "outcome") == "accepted") {
       auto written = write_outputs(client, job, places.of_job(job));
       if (!written) return written.error();
@@ -300,6 +304,7 @@ class RunCommand {
   Answered document_;
   std::set<std::string> explained_;  ///< the hints that were printed
   std::size_t shown_tasks_ = 0;
+  bool has_stderr_note_ = false;
   std::size_t files_ = 0;
   core::Credits cost_;
   bool is_cost_open_ = false;

@@ -146,8 +146,13 @@ class WorkflowRun {
     if (options_.json) return {};
     base::print(listing_warning(written->listing), stderr);
     // The tasks of a step mostly have the same.
-    if (warned_.insert(below.substr(0, below.find('/')) + member(job, "warnings").dump()).second)
+    const std::string step = below.substr(0, below.find('/'));
+    std::string messages;
+    for (const Answered& warning : rows_in(job, "warnings")) messages += cell(warning, "message");
+    if (warned_.insert(step + '/' + messages).second)
       base::print(warnings_text(written->listing), stderr);
+    const std::string note = options_.quiet ? "" : stderr_note(written->listing);
+    if (!note.empty() && warned_.insert(step).second) base::print(note, stderr);
     return {};
   }
 

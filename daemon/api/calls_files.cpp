@@ -23,6 +23,7 @@
 #include "daemon/tasks/job_assurance.hpp"
 #include "daemon/tasks/stored_result.hpp"
 #include "daemon/verify/evidence_source.hpp"
+#include "daemon/verify/result_findings.hpp"
 #include "formats/job/output_patterns.hpp"
 #include "protocol/node_files.hpp"
 #include "verify/attest/assurance.hpp"
@@ -229,6 +230,7 @@ void call_job_result(Call&& call) {
       Json{{"job", job.id.value}, {"outcome", is_accepted ? "accepted" : to_text(job.phase())}},
       std::move(call), std::nullopt});
   add_assurance(listing->head, job, listing->call.events.cluster().calendar());
+  if (!asked->is_named) add_result_warnings(listing->head, listing->call.events, job);
   add_input_warnings(listing->head, listing->call, job);
   if (asked->is_named) listing->head["assurance"] = verify::assurance_json(assurance);
   workers.run(

@@ -233,10 +233,9 @@ core::Result<Json> diagnosis_of(const Examination& examination,
   return json;
 }
 
-Json verdict_warnings(const EventSink& events, const JobRecord& job) {
+/// `findings` are those of the canonical replica.
+Json verdict_warnings(const Json& findings, const JobRecord& job) {
   Json warnings = Json::array();
-  const ReplicaRecord& canonical = *job.find(job.canonical());
-  const Json findings = read_findings(events.files_of(job, canonical));
   if (findings.contains("empty_output")) {
     warnings.push_back({{"code", "empty_output"},
                         {"message", findings["empty_output"]},
@@ -307,6 +306,8 @@ core::Result<void> write_findings(const Examination& examination, const Examined
     if (const std::string name = first_empty_output(examination); !name.empty()) {
       findings["empty_output"] =
           "the output '" + name + "' is empty, and the job wrote to standard error: " + line;
+    } else if (!findings.contains("native")) {
+      findings["stderr_line"] = line;
     }
   }
   if (const auto others = disagreeing_results(examination, examined, stage); !others.empty()) {
@@ -316,6 +317,14 @@ core::Result<void> write_findings(const Examination& examination, const Examined
   }
   if (findings.is_null()) return {};
   return worker::write_record(examination.folder + "/findings.json", findings_text(findings));
+}
+
+void add_result_warnings(Json& response, const EventSink& events, const JobRecord& job) {
+  if (job.canonical().value == 0) return;
+  const Json findings = read_findings(events.files_of(job, *job.find(job.canonical())));
+  if (Json warnings = verdict_warnings(findings, job); !warnings.empty())
+    response["warnings"] = std::move(warnings);
+  if (findings.contains("stderr_line")) response["stderr_line"] = findings["stderr_line"];
 }
 
 void add_findings(Json& verdict, const EventSink& events, const JobRecord& job) {
@@ -344,9 +353,7 @@ void add_findings(Json& verdict, const EventSink& events, const JobRecord& job) 
     if (Json native = native_verdict(events, job); !native.is_null())
       verdict["native"] = std::move(native);
   }
-  if (Json warnings = verdict_warnings(events, job); !warnings.empty()) {
-    verdict["warnings"] = std::move(warnings);
-  }
+  add_result_warnings(verdict, events, job);
   for (const verify::UnverifiedPart& one : unverified_parts(job)) {
     verdict["unverified"].push_back({{"path", one.path}, {"part", one.part}});
   }

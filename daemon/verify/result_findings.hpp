@@ -19,7 +19,11 @@ class EventSink;
 core::Result<void> write_findings(const Examination& examination, const Examined& examined,
                                   const ResultStage& stage);
 
-/// Adds `diagnosis`, `disputed_stdout`, `native`, `warnings` and `unverified` to the verdict of a
+/// Adds `warnings` and `stderr_line` of an accepted result, where it has any.
+void add_result_warnings(nlohmann::ordered_json& response, const EventSink& events,
+                         const JobRecord& job);
+
+/// Adds those, `diagnosis`, `disputed_stdout`, `native` and `unverified` to the verdict of a
 /// decided job, where it has any.
 void add_findings(nlohmann::ordered_json& verdict, const EventSink& events, const JobRecord& job);
 

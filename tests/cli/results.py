@@ -143,6 +143,12 @@ class Differences(ResultTest):
         for script in (": > out", "echo note >&2; echo 1 > out"):
             self.assertNotIn("warning", self.accepted(script, "outputs: [out]").stderr)
 
+    def test_the_last_error_message_of_an_accepted_job_is_shown(self):
+        done = self.accepted("cat nothere | wc -l > out", "outputs: [out]")
+        self.assertRegex(done.stderr, "note: job 1 wrote to standard error: cat: nothere")
+        self.assertIn("nothere", self.job("verdict", 1)["stderr_line"])
+        self.assertNotIn("standard error", self.accepted("echo 1 > out", "outputs: [out]").stderr)
+
 
 class StoredFiles(ResultTest):
     def copies(self):

@@ -35,6 +35,16 @@ class FlowTest(DaemonTest):
         return (self.folder / name).read_text()
 
 
+class HiddenErrors(FlowTest):
+    def test_each_step_shows_its_error_message_once(self):
+        tasks = {"values": {"s": ["x", "y", "z"]}}
+        done = self.run_file(self.flow(a=step("cat lost | sort > r", array=tasks),
+                                       b=step("cat gone | wc -l > r", array=tasks)), "out")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.stderr.count("'r' is empty, and the job wrote"), 1, done.stderr)
+        self.assertEqual(done.stderr.count("standard error: cat: gone"), 1, done.stderr)
+
+
 class Chains(FlowTest):
     def chains(self, *samples):
         return self.flow(
