@@ -86,6 +86,10 @@ class RuleFeatures {
   }
   /// A result becomes final after some time, even if its node returns no further ones.
   [[nodiscard]] constexpr bool finalizes_by_time() const { return set_ >= RuleSet::measured; }
+  /// The user of a sampled job that `differs` is told if nexad has drained the job's node.
+  [[nodiscard]] constexpr bool reports_outvoted_on_drained_nodes() const {
+    return set_ >= RuleSet::measured;
+  }
 
  private:
   RuleSet set_;

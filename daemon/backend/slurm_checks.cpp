@@ -149,6 +149,17 @@ std::string SlurmChecks::pending_reason(const CheckRecord& check) const {
                      job.reason.empty() ? "" : ": " + job.reason);
 }
 
+void SlurmChecks::stop_waiting_for_drained_nodes() {
+  std::vector<core::ReplicaAttempt> stranded;
+  for (const auto& [id, check] : checks().records()) {
+    if (check.seeks_cause() && check.wanted->nodes.empty() &&
+        drained_node_of(check, events_.cluster().nodes()) != nullptr)
+      stranded.push_back(check.key());
+  }
+  for (const core::ReplicaAttempt& key : stranded)
+    end(key, Obstacle::no_node, "nexad has drained the job's node", false);
+}
+
 std::set<core::NodeId> SlurmChecks::waiting_retests() const {
   std::set<core::NodeId> nodes;
   for (const auto& [key, one] : submitted_) {

@@ -29,6 +29,9 @@ class SlurmChecks final : public CheckDesk {
   [[nodiscard]] std::string pending_reason(const CheckRecord& check) const;
   /// Whether its job can be repeated.
   [[nodiscard]] bool has_record(const CheckRecord& check) { return kept_.has(check); }
+  /// Decides the checks that would wait for a drained node. After its repair, the node could not
+  /// show the cause of a difference anyway.
+  void stop_waiting_for_drained_nodes();
   /// The nodes whose retest has a repeat that waits in Slurm.
   [[nodiscard]] std::set<core::NodeId> waiting_retests() const;
   /// Those of `checks.partitions` in which Slurm has no node.

@@ -73,7 +73,7 @@ std::optional<core::Time> SlurmHealth::next_event() const {
 }
 
 void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, SlurmJob>& jobs,
-                          const SlurmChecks& checks) {
+                          SlurmChecks& checks) {
   const auto due = next_event();
   if (!due || now < *due) return;
   next_pass_ = now + between_health_passes;
@@ -104,6 +104,7 @@ void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, S
     if (!node.revisions.empty()) follow_tier(node, *known, now);
   }
   reserve_faulty_nodes();
+  checks.stop_waiting_for_drained_nodes();
 }
 
 void SlurmHealth::reserve_faulty_nodes() {
@@ -111,7 +112,7 @@ void SlurmHealth::reserve_faulty_nodes() {
   std::vector<std::string> retested;
   for (const NodeRecord& node : events_.cluster().nodes()) {
     const FenceStage stage = node.screening.fence.stage;
-    if (node.removed || !is_fenced_off(node) || stage == FenceStage::passed) continue;
+    if (node.removed || !node.screening.fence.is_closed()) continue;
     (stage == FenceStage::testing ? retested : drained).push_back(node.node.name);
   }
   gateway_.reserve(drained, retested);
@@ -167,9 +168,7 @@ bool SlurmHealth::breaker_allows(const NodeRecord& node, bool was_spared) const 
   for (const NodeRecord& other : events_.cluster().nodes()) {
     if (other.removed || other.agent || other.node.tier != node.node.tier) continue;
     ++size;
-    if ((is_fenced_off(other) && other.screening.fence.stage != FenceStage::passed) ||
-        (was_spared && other.quarantine))
-      ++drained;
+    if (other.screening.fence.is_closed() || (was_spared && other.quarantine)) ++drained;
   }
   const std::uint64_t share_ppm = events_.cluster().setup().validation.breaker_ppm;
   return drained < std::max<std::uint64_t>(1, size * share_ppm / 1'000'000);

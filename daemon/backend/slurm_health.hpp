@@ -27,7 +27,7 @@ class SlurmHealth {
   void job_decided(const JobRecord& job);
 
   void advance(core::Time now, const std::map<core::ReplicaAttempt, SlurmJob>& jobs,
-               const SlurmChecks& checks);
+               SlurmChecks& checks);
   [[nodiscard]] std::optional<core::Time> next_event() const;
 
  private:

@@ -99,6 +99,12 @@ struct CheckRecord {
   [[nodiscard]] bool wants_chosen_nodes() const {
     return repeat && wanted && wanted->number == repeat->inherited + 1;
   }
+  /// Whether two other nodes agree against the job, and it wants a replica on its own nodes only to
+  /// find the cause.
+  [[nodiscard]] bool seeks_cause() const {
+    return wanted && wanted->is_on_own_nodes && !repeat && replicas.at(1).report.finding.has_run &&
+           !replicas[1].report.finding.is_on_first_nodes;
+  }
   /// Whether it is a repeat that says as much about the job as a check does.
   [[nodiscard]] bool is_independent_repeat() const {
     return repeat && repeat->inherited == 0 && !replicas.empty() &&

@@ -107,6 +107,13 @@ std::string names_of(const std::vector<core::NodeId>& ids, std::span<const NodeR
   return base::compress_names(names);
 }
 
+const NodeRecord* drained_node_of(const CheckRecord& check, std::span<const NodeRecord> nodes) {
+  for (const core::NodeId id : check.nodes) {
+    if (nodes[id.value].screening.fence.is_closed()) return &nodes[id.value];
+  }
+  return nullptr;
+}
+
 bool are_alike(const NodeRecord& a, const NodeRecord& b) {
   return a.node.capacity == b.node.capacity;
 }
@@ -201,13 +208,11 @@ void CheckState::follow(const validator::checks::ArraySample::Draw& draw,
 
 void CheckState::want(CheckRecord& check, CheckReplica replica, const Surroundings& around) {
   replica.since = around.now;
-  const bool is_brief = replica.is_on_own_nodes && !check.repeat &&
-                        check.replicas.at(1).report.finding.has_run &&
-                        !check.replicas[1].report.finding.is_on_first_nodes;
-  set_deadline(check, around.now + (is_brief ? std::min(validator::checks::longest_for_own_nodes,
-                                                        around.settings.wait)
-                                             : around.settings.wait));
   check.wanted = std::move(replica);
+  const core::Duration wait = around.settings.wait;
+  set_deadline(check, around.now + (check.seeks_cause()
+                                        ? std::min(validator::checks::longest_for_own_nodes, wait)
+                                        : wait));
   around.effects.emplace_back(CheckChanged{check.id});
 }
 
@@ -303,8 +308,14 @@ void CheckState::decide(CheckRecord& check, const validator::checks::Ruling& rul
   if (check.repeat) return decide_repeat(check, ruling, around);
   count(check);
   add_to_history(check, ruling, around);
-  // A user who has not asked for a check hears only of a result that is known to be wrong.
-  if (check.outcome != Outcome::wrong &&
+  const NodeRecord* const drained =
+      check.outcome == Outcome::differs && around.rules.reports_outvoted_on_drained_nodes()
+          ? drained_node_of(check, around.nodes)
+          : nullptr;
+  if (drained != nullptr)
+    check.reason += "; nexad has drained " + drained->node.name + ", so run the job again";
+  // A user who has not asked for a check hears only of a result that is probably wrong.
+  if (check.outcome != Outcome::wrong && drained == nullptr &&
       (check.outcome != Outcome::differs || check.job.is_drawn()))
     return;
   want(check, {.number = protocol::notice_replica}, around);

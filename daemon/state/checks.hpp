@@ -115,6 +115,9 @@ std::vector<core::NodeId> known_nodes(const std::vector<std::string>& names,
 /// As a host list.
 std::string names_of(const std::vector<core::NodeId>& ids, std::span<const NodeRecord> nodes);
 
+/// A node of the checked job that nexad keeps out of service; null if there is none.
+const NodeRecord* drained_node_of(const CheckRecord& check, std::span<const NodeRecord> nodes);
+
 /// Whether two nodes look alike to a program that asks for their cores and memory.
 bool are_alike(const NodeRecord& a, const NodeRecord& b);
 

@@ -52,6 +52,11 @@ struct NodeFence {
   core::Time since{};      ///< of the stage
   core::JobId evidence{};  ///< of the last fault; stays when the node has returned
   std::string reason{};
+
+  /// Whether nexad keeps the node out of service.
+  [[nodiscard]] bool is_closed() const {
+    return stage > FenceStage::noted && stage != FenceStage::passed;
+  }
 };
 
 /// Why a retest cannot clear a node, whatever its tests say.

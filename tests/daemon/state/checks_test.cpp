@@ -79,6 +79,27 @@ TEST(Checks, AWrongJobMakesItsNodeASuspectAndSurvivesReplayAndSnapshot) {
   EXPECT_EQ(restored->checks().find(check.key())->reason, check.reason);
 }
 
+TEST(Checks, TheUserOfASampledJobThatDiffersIsToldOnlyIfItsNodeIsDrained) {
+  for (const bool is_drained : {false, true}) {
+    TestCluster cluster(default_rules);
+    protocol::ObservedJob job = job_number(12);
+    job.share_ppm = 0;
+    job.wishes.request = "cpus=1";
+    const CheckRecord& check = observe(cluster, job);
+    report(cluster, check, "n2", {.has_run = true});
+    report(cluster, check, "n3", {.has_run = true, .matches_first = true});
+    ASSERT_TRUE(check.seeks_cause());
+    const FenceStage stage = is_drained ? FenceStage::drained : FenceStage::noted;
+    ASSERT_TRUE(cluster.tell(NodeFenced{"n1", stage, core::JobId{3}, "core 2"}));
+    CheckReplicaEnded end{check.key(), {}};
+    end.report.finding.obstacle = Obstacle::no_node;
+    ASSERT_TRUE(cluster.tell(end));
+    EXPECT_EQ(check.outcome, Outcome::differs);
+    EXPECT_EQ(check.reason.ends_with("; nexad has drained n1, so run the job again"), is_drained);
+    EXPECT_EQ(check.wanted && check.wanted->number == protocol::notice_replica, is_drained);
+  }
+}
+
 TEST(Checks, AFileConfirmsOnlyOneJobAlsoAfterARestart) {
   TestCluster cluster(default_rules);
   const auto end_of = [&](std::uint32_t job, char file) {
