@@ -1,6 +1,7 @@
 #include "base/os/slurm_command.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "base/os/run_program.hpp"
@@ -18,7 +19,10 @@ core::Result<std::string> run_slurm_command(std::vector<std::string> words, int 
                              .cancel_fd = cancel_fd,
                              .most_output = std::size_t{1} << 30U});
   if (output) return output;
-  return core::make_error(output.error().code, program + ": " + output.error().message);
+  std::string message = output.error().message;
+  constexpr std::string_view wrapper = "'env' ";
+  if (message.starts_with(wrapper)) message.erase(0, wrapper.size());
+  return core::make_error(output.error().code, program + ": " + message);
 }
 
 }  // namespace nexa::base

@@ -46,7 +46,30 @@ Answered jobs_since(const std::string& lines, std::int64_t since_s) {
   return jobs;
 }
 
-core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
+/// Marks the jobs that checks have outvoted, and adds those that Slurm no longer lists.
+void add_outvoted(Answered& jobs, const Answered& checks, std::int64_t since_s) {
+  for (const Answered& check : checks) {
+    if (number_in(check, "end_us").value_or(0) / 1'000'000 < since_s) continue;
+    // A requeued job has a row for each run.
+    bool is_listed = false;
+    for (Answered& job : jobs) {
+      if (text_in(job, "job") != text_in(check, "job")) continue;
+      job["check"] = text_in(check, "outcome");
+      is_listed = true;
+    }
+    if (is_listed) continue;
+    jobs.push_back({{"job", text_in(check, "job")},
+                    {"user", text_in(check, "user")},
+                    {"start_us", member(check, "start_us")},
+                    {"end_us", member(check, "end_us")},
+                    {"state", "UNKNOWN"},
+                    {"name", text_in(check, "name")},
+                    {"check", text_in(check, "outcome")}});
+  }
+}
+
+core::Result<void> add_jobs_of_node(Answered& report, const Answered& checks,
+                                    std::int64_t since_s) {
   const std::string node = text_in(report, "node");
   report["source"] = "sacct";
   // To sacct, a start time of zero means today.
@@ -57,12 +80,13 @@ core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
        "--format=JobID,User,Start,End,State,JobName"});
   if (!lines) {
     report["source"] = "squeue";
-    report["warning"] = "only recent jobs are listed: " + lines.error().message;
+    report["warning"] = "only recent jobs and outvoted ones are listed: " + lines.error().message;
     lines = base::run_slurm_command({"squeue", "--all", "--states=all", "--noheader",
                                      "--nodelist=" + node, "--format=%i|%u|%S|%e|%T|%j"});
   }
   if (!lines) return lines.error();
   report["jobs"] = jobs_since(*lines, since_s);
+  add_outvoted(report["jobs"], checks, since_s);
   std::set<std::string> users;
   for (const Answered& job : report["jobs"]) users.insert(text_in(job, "user"));
   report["users"] = users;
@@ -70,10 +94,11 @@ core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
 }
 
 std::string fault_report_text(const Answered& report, const GlobalOptions& options) {
-  Table table({"JOB", "USER", "START", "END", "STATE", "NAME"});
+  Table table({"JOB", "USER", "START", "END", "STATE", "NAME", "CHECK"});
   for (const Answered& job : rows_in(report, "jobs")) {
     table.add({cell(job, "job"), cell(job, "user"), time_cell(job, "start_us"),
-               time_cell(job, "end_us"), cell(job, "state"), cell(job, "name")});
+               time_cell(job, "end_us"), cell(job, "state"), cell(job, "name"),
+               cell(job, "check")});
   }
   if (options.parsable) return table.text(options);
   const std::string last_clean =
@@ -137,7 +162,7 @@ int report_on_node(const FaultReportArguments& given, const GlobalOptions& optio
     report["last_fault_us"] = *fault;
   }
   report["since_us"] = since;
-  const auto added = add_jobs_of_node(report, since / 1'000'000);
+  const auto added = add_jobs_of_node(report, rows_in(node, "outvoted_checks"), since / 1'000'000);
   if (!added) return report_call_error(added.error(), options);
   return print_answer(
       {.call = "node.show",
@@ -153,7 +178,8 @@ void add_node_report_command(CLI::App& node, CommandContext& context) {
   CLI::App* report = add_command(
       node, "report", "List the Slurm jobs that a faulty node may have affected",
       "Shows the evidence against the node, and the jobs and users that ran there since its\n"
-      "last clean screening. The jobs come from sacct, with your privileges.\n\n"
+      "last clean screening. The jobs come from sacct, with your privileges. The column CHECK\n"
+      "marks those that a check has outvoted.\n\n"
       "Examples:\n"
       "  nexa node report n03\n"
       "  nexa node report n03 --json");

@@ -8,11 +8,13 @@
 #include "base/text/values.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/named_checks.hpp"
 #include "daemon/api/node_idleness.hpp"
 #include "daemon/api/node_query.hpp"
 #include "daemon/api/owner_notices.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
+#include "daemon/state/owed_repeats.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
 #include "verify/attest/statement_names.hpp"
@@ -116,6 +118,12 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
   } else if (node.agent && !node.quarantine && !node.agent->takes_work()) {
     row["result"] = "skipped";
     row["detail"] = known["state"];
+  } else if (is_retest && is_drained_as_suspect(call.events.cluster(), node.id)) {
+    row["result"] = "drained";
+    row["detail"] =
+        "no test can clear a suspect under 'drain_suspects'; after the repair, run: "
+        "nexa node pardon " +
+        node.node.name + " --reason TEXT";
   } else if (node.quarantine && !is_retest) {
     row["result"] = known["state"];
     row["detail"] = known["assessment"]["evidence"];
@@ -127,6 +135,23 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
   }
   row["controls"] = known["controls"];
   return row;
+}
+
+/// The checked jobs on the node that replicas have outvoted, as far as they are in memory.
+Json outvoted_checks_json(const Call& call, const NodeRecord& node) {
+  Json rows = Json::array();
+  for (const auto& [id, check] : call.events.cluster().checks().records()) {
+    if (!check.is_outvoted() || check.repeat || std::ranges::count(check.nodes, node.id) == 0 ||
+        !may_see(call.caller, check))
+      continue;
+    rows.push_back({{"job", check.job.slurm_name()},
+                    {"outcome", name_of(check.outcome)},
+                    {"user", check.job.user},
+                    {"name", check.job.name},
+                    {"start_us", (check.job.ended - check.job.ran).count()},
+                    {"end_us", check.job.ended.count()}});
+  }
+  return rows;
 }
 
 }  // namespace
@@ -181,6 +206,8 @@ void call_node_show(Call&& call) {
     answer.result["wrong_results"].push_back(
         {{"job", id.value}, {"visible", job != nullptr && may_see(call.caller, *job)}});
   }
+  if (Json checks = outvoted_checks_json(call, *node); !checks.empty())
+    answer.result["outvoted_checks"] = std::move(checks);
   if (Json tests = tests_json(call.events.cluster(), *node); !tests.empty())
     answer.result["tests"] = std::move(tests);
   if (auto notices = owner_notices(call.events.cluster(), *node);
@@ -217,10 +244,8 @@ void call_node_screen(Call&& call) {
   for (const core::NodeId id : *nodes) {
     const NodeRecord& node = call.events.cluster().nodes()[id.value];
     // Only a node that is named gets the chance to return.
-    const NodeFence& fence = node.screening.fence;
     const bool is_retest =
-        !flag_of(call, "all").value_or(false) &&
-        (fence.stage == FenceStage::drained || fence.stage == FenceStage::testing);
+        !flag_of(call, "all").value_or(false) && node.screening.fence.is_closed();
     Json row = screening_row(call, node, is_retest);
     if (row["result"] == "requested") {
       const auto told =

@@ -119,7 +119,9 @@ class Checks(BadNodeTest):
         self.assert_outcome(job, "wrong", "sum")
         self.wait_until_drained("n1")
         self.assertEqual(self.repeat(job, "n6", exits=1), {"n6": "different"})
-        self.assertEqual(self.screen("n1")[0], "inconclusive")
+        result, detail = self.screen("n1")
+        self.assertEqual(result, "drained")
+        self.assertIn("nexa node pardon n1 --reason", detail)
         self.wait_until_drained("n1")
         # The built-in tests use the healthy library, and cannot see the fault.
         self.lab.succeeds("node", "pardon", "n1", "--reason", "nothing was repaired")
@@ -177,6 +179,36 @@ class Checks(BadNodeTest):
         self.run_everywhere("test $SLURM_JOB_NODELIST != n6 || kill -SEGV $$", 6)
         self.until(lambda: self.statuses() == {"n6": "suspect"}, 200)
         self.lab.succeeds("node", "pardon", "n6", "--reason", "repaired")
+
+
+class OpenChecks(BadNodeTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up_for_checks()
+
+    def test_a_check_does_not_wait_for_a_node_that_nexad_has_drained(self):
+        self.change_cluster(screening={"share": 0, "memory": 0.05})
+        # The first replica waits until the node is drained.
+        self.slurm("scontrol", "update", "NodeName=n[2-6]", "State=DRAIN", "Reason=test")
+        job = self.checked("test $SLURMD_NODENAME != n1; echo $? > r", "-wn1")
+        self.finish(job)
+        nodes = self.lab.read_cluster()["nodes"]
+        self.change_cluster(nodes=[nodes[0] | {"misbehaves": {"as": "flips"}}, *nodes[1:]])
+        self.until(lambda: self.screen("n1")[0] != "passed")
+        self.wait_until_drained("n1")
+        self.slurm("scontrol", "update", "NodeName=n[2-6]", "State=RESUME")
+        self.assert_outcome(job, "differs", "nexad has drained n1, so run the job again")
+        self.until(lambda: "nexad has drained n1" in self.output_of(job))
+
+        def outvoted():
+            report = json.loads(self.lab.succeeds("--json", "node", "report", "n1"))
+            return [(row["job"], row["state"], row["check"])
+                    for row in report["jobs"] if "check" in row]
+
+        self.assertEqual(outvoted(), [(str(job), "COMPLETED", "differs")])
+        self.lab.settings.write_text(self.lab.settings.read_text() + "MinJobAge=2\n")
+        self.slurm("scontrol", "reconfigure")
+        self.until(lambda: outvoted() == [(str(job), "UNKNOWN", "differs")], 150)
 
 
 class WideJobs(BadNodeTest):
