@@ -31,6 +31,7 @@ SITES = {"KTH-SP2": (inputs.KTH, 100, 1),
          "RICC": ("RICC-2010-2", 1024, 8)}
 ENDINGS = {0: "FAILED|1:0", 1: "COMPLETED|0:0"}  # by SWF status
 CANCELLED = "CANCELLED|0:0"
+LISTED = ("suspect", "unclear")
 MONTH = 30 * 86400
 MONTHS_PER_SITE = 4
 FAULTS_PER_MONTH = 8
@@ -122,15 +123,14 @@ def statuses(nexa: str, jobs: list[Job]) -> dict[int, str]:
 
 def count_month(nexa: str, jobs: list[Job], faults: int, draw: random.Random) -> Counter[str]:
     healthy = statuses(nexa, jobs)
-    counts = Counter({"nodes": len(healthy), "alarms": list(healthy.values()).count("suspect"),
-                      "faults": faults})
+    counts = Counter(healthy.values()) + Counter(nodes=len(healthy), faults=faults)
     for kind, fault in FAULTS.items():
         for node in draw.sample(sorted(healthy), faults):
             found = statuses(nexa, [fault(job, draw) if job.ran_on(node) else job for job in jobs])
             status = found.pop(node)
-            counts[kind] += status in ("suspect", "unclear")
+            counts[kind] += status in LISTED
             counts["called normal"] += status == "normal"
-            counts["others"] += sum(one == "suspect" != healthy[other]
+            counts["others"] += sum(one in LISTED and healthy[other] not in LISTED
                                     for other, one in found.items())
     return counts
 
@@ -138,7 +138,7 @@ def count_month(nexa: str, jobs: list[Job], faults: int, draw: random.Random) ->
 def row(name: str, counts: Counter[str]) -> list[str]:
     return [name, *(f"{counts[kind]} of {counts['faults']}" for kind in FAULTS),
             f"{counts['called normal']} of {len(FAULTS) * counts['faults']}", str(counts["others"]),
-            f"{counts['alarms']} in {counts['nodes']:,}"]
+            f"{sum(counts[one] for one in LISTED)} in {counts['nodes']:,}"]
 
 
 def main() -> None:
@@ -158,7 +158,7 @@ def main() -> None:
     is_partial = given.quick or len(sites) < len(SITES)
     sites["all"] = sum(sites.values(), Counter())
     table = measure.table(["workload", "crashing nodes listed", "slow nodes listed",
-                           "faulty, but `normal`", "wrong node suspected", "false alarms"],
+                           "faulty, but `normal`", "other nodes listed", "false alarms"],
                           [row(name, counts) for name, counts in sites.items()])
     measure.publish("suspect-rates", table, is_partial)
 
