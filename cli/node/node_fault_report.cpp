@@ -94,11 +94,16 @@ core::Result<void> add_jobs_of_node(Answered& report, const Answered& checks,
 }
 
 std::string fault_report_text(const Answered& report, const GlobalOptions& options) {
-  Table table({"JOB", "USER", "START", "END", "STATE", "NAME", "CHECK"});
+  // Scripts read the rest of a line as the name, so --parsable keeps its released columns.
+  std::vector<std::string> header{"JOB", "USER", "START", "END", "STATE", "NAME"};
+  if (!options.parsable) header.emplace_back("CHECK");
+  Table table(header);
   for (const Answered& job : rows_in(report, "jobs")) {
-    table.add({cell(job, "job"), cell(job, "user"), time_cell(job, "start_us"),
-               time_cell(job, "end_us"), cell(job, "state"), cell(job, "name"),
-               cell(job, "check")});
+    std::vector<std::string> cells{cell(job, "job"),           cell(job, "user"),
+                                   time_cell(job, "start_us"), time_cell(job, "end_us"),
+                                   cell(job, "state"),         cell(job, "name")};
+    if (!options.parsable) cells.push_back(cell(job, "check"));
+    table.add(std::move(cells));
   }
   if (options.parsable) return table.text(options);
   const std::string last_clean =

@@ -206,9 +206,33 @@ class OpenChecks(BadNodeTest):
                     for row in report["jobs"] if "check" in row]
 
         self.assertEqual(outvoted(), [(str(job), "COMPLETED", "differs")])
+        text = self.lab.succeeds("node", "report", "n1")
+        self.assertRegex(text, rf"(?m)^{job} .* differs$")
+        self.assertNotIn("'env'", text)
+        for line in self.lab.succeeds("--parsable", "node", "report", "n1").splitlines():
+            self.assertEqual(len(line.split("|")), 6, line)
         self.lab.settings.write_text(self.lab.settings.read_text() + "MinJobAge=2\n")
         self.slurm("scontrol", "reconfigure")
         self.until(lambda: outvoted() == [(str(job), "UNKNOWN", "differs")], 150)
+
+
+class DrainedSuspect(BadNodeTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up_for_checks()
+
+    def test_it_returns_by_the_two_commands_of_the_manual(self):
+        self.change_cluster(screening={"share": 0, "memory": 0.05, "drain_suspects": True})
+        self.faults.switch_on("blas-n1", "blas-steady")
+        self.assert_outcome(self.checked(self.numpy + " > sum", "-wn1"), "wrong", "sum")
+        # Not `wait_until_drained`: an administrator acts on what Slurm shows.
+        self.until(lambda: "|nexapod: " in self.slurm_state("n1"))
+        self.assertIn("nexa node pardon n1", self.screen("n1")[1])
+        self.faults.switch_on()
+        self.lab.succeeds("node", "pardon", "n1", "--reason", "repaired")
+        result, detail = self.screen("n1")
+        self.assertEqual(result, "passed", detail)
+        self.until(lambda: not self.slurm_state("n1").startswith("drain"))
 
 
 class WideJobs(BadNodeTest):
