@@ -1,7 +1,6 @@
 #include "cli/sim/study_text.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -10,26 +9,11 @@
 #include "base/text/words.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/table.hpp"
+#include "experiment/study/holdout_assessment.hpp"
 
 namespace nexa::cli {
 
 namespace {
-
-std::string judgement(const formats::Study& study, const experiment::HoldoutRow& row,
-                      const experiment::HoldoutRow& usual) {
-  const tuner::Comparison& comparison = row.to_default;
-  if (row.strands_jobs) return "leaves jobs unfinished";
-  if (row.violation > 0) {
-    return fmt::format("violates the constraints: {}", fmt::join(row.broken, ", "));
-  }
-  if (usual.violation > 0) return "keeps the constraints, unlike the default";
-  if (row.figures.size() < tuner::least_blocks_to_distinguish)
-    return fmt::format("unknown: needs {} blocks", tuner::least_blocks_to_distinguish);
-  if (!comparison.is_distinguishable()) return "not distinguishable from the default";
-  const bool is_less = comparison.difference < 0;
-  return is_less != study.options().objectives.front().maximize ? "better than the default"
-                                                                : "worse than the default";
-}
 
 std::string holdout_text(const formats::Study& study, const experiment::StudyOutcome& outcome) {
   std::vector<std::string> header{"HOLD-OUT"};
@@ -46,8 +30,7 @@ std::string holdout_text(const formats::Study& study, const experiment::StudyOut
                         ? ""
                         : fmt::format("{} to {}", experiment::difference_text(comparison.low),
                                       experiment::difference_text(comparison.high)));
-    const bool is_plain = is_default && row.violation == 0;
-    cells.push_back(is_plain ? "the default" : judgement(study, row, outcome.holdout.front()));
+    cells.push_back(experiment::assessment_of(study, row, outcome.holdout.front()));
     table.add(std::move(cells));
   }
   return table.text({}, 0);

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/os/atomic_file.hpp"
+#include "experiment/study/holdout_assessment.hpp"
 #include "formats/results/report_json.hpp"
 #include "formats/results/report_template.hpp"
 
@@ -42,7 +43,7 @@ Json points_json(const formats::Study& study, const tuner::SearchResult& result)
   return list;
 }
 
-Json holdout_json(const StudyOutcome& outcome) {
+Json holdout_json(const formats::Study& study, const StudyOutcome& outcome) {
   Json list = Json::array();
   for (const HoldoutRow& row : outcome.holdout) {
     list.push_back({{"name", row.name},
@@ -52,7 +53,8 @@ Json holdout_json(const StudyOutcome& outcome) {
                     {"low", row.to_default.low},
                     {"high", row.to_default.high},
                     {"violation", row.violation},
-                    {"distinguishable", row.to_default.is_distinguishable()}});
+                    {"distinguishable", row.to_default.is_distinguishable()},
+                    {"assessment", assessment_of(study, row, outcome.holdout.front())}});
   }
   return list;
 }
@@ -94,7 +96,7 @@ std::string page_json(const formats::Study& study, const StudyOutcome& outcome,
     data["holdout_blocks"].push_back(block.name);
   for (const InstanceCheck& check : outcome.checks)
     data["sites"][check.name] = formats::site_page_json(check.site.for_page());
-  data["holdout"] = holdout_json(outcome);
+  data["holdout"] = holdout_json(study, outcome);
   data["schedules"] = schedules_json(schedules);
   return formats::text_for_page(data);
 }

@@ -80,7 +80,8 @@ class Rules(daemon_lab.DaemonTest):
     def test_a_hold_out_that_cannot_show_a_gain_is_named_before_the_search(self):
         study = self.reward_study(holdout=[{"name": "h", "seeds": 5}])
         self.assertIn("needs at least 6 blocks", self.nexa("tune", study, "--check").stderr)
-        self.assertIn("unknown: needs 6 blocks", self.succeeds("tune", study))
+        self.assertIn("unknown: needs 6 blocks", self.succeeds("tune", study, "--report", "r.html"))
+        self.assertIn("unknown: needs 6 blocks", (self.folder / "r.html").read_text())
         study = self.reward_study(name="six", holdout=[{"name": "h", "seeds": 6}])
         done = self.nexa("tune", study)
         self.assertIn("better than the default", done.stdout)

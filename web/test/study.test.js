@@ -45,17 +45,17 @@ function sampleStudy(objectives = 1) {
     instances: ['KTH'],
     holdout_blocks: ['KTH 1/2', 'KTH 2/2'],
     holdout: [
-      ['FCFS', null, 0, 0, 0, false],
-      ['SJF', null, -0.1, -0.3, 0.1, false],
-      ['#4', 3, -0.3, -0.4, -0.2, true],
-    ].map(([name, point, mean, low, high, distinguishable], i) => ({
+      ['FCFS', null, 0, 0, 0, 'the default'],
+      ['SJF', null, -0.1, -0.3, 0.1, 'not distinguishable from the default'],
+      ['#4', 3, -0.3, -0.4, -0.2, 'better than the default'],
+    ].map(([name, point, mean, low, high, assessment], i) => ({
       name,
       point,
       means: [80 - 10 * i],
       difference: mean,
       low,
       high,
-      distinguishable,
+      assessment,
     })),
     schedules: [],
   };
@@ -118,11 +118,9 @@ test('the text says what was found, and what is not known', () => {
   data.points.forEach((point, i) => {
     point.name = `#${i + 1}`;
   });
-  assert.match(leadText(data), /#4, is better than the default: wait_s.mean differs by −46 %/);
-  data.holdout[2].distinguishable = false;
-  assert.match(leadText(data), /not distinguishable from the default/);
-  data.holdout[0].violation = 0.5;
-  assert.match(leadText(data), /#4, is within the constraints, unlike the default/);
+  assert.match(leadText(data), /is #4\..* wait_s.mean differs by −46 %.*: better than the default/);
+  data.holdout[2].assessment = 'unknown: needs 6 blocks';
+  assert.match(leadText(data), /Assessment: unknown: needs 6 blocks\./);
   assert.match(leadText({ ...data, holdout: [], complete: false }), /nobody knows.+not come to/);
 });
 

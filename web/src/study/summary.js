@@ -5,13 +5,6 @@ import { count, counted } from '../format.js';
 import { figure, figureList } from '../summary.js';
 import { difference } from './scores.js';
 
-const verdictOf = (row, usual, maximize) => {
-  if (row.violation > 0) return 'no good: it breaks the constraints';
-  if (usual.violation > 0) return 'within the constraints, unlike the default';
-  if (!row.distinguishable) return 'not distinguishable from the default';
-  return row.difference < 0 === !maximize ? 'better than the default' : 'worse than the default';
-};
-
 /** The best point on the hold-out, where there is one. */
 export const bestRow = (data) => data.holdout.find((row) => row.point === data.best[0]);
 
@@ -26,9 +19,9 @@ export function leadText(data) {
   const row = bestRow(data);
   if (row) {
     sentences.push(
-      `On workloads that it was not tuned on, the best of them, ${data.points[best].name}, is ` +
-        `${verdictOf(row, data.holdout[0], data.objectives[0].maximize)}: ${objective} differs by ` +
-        `${difference(row.difference)} (${difference(row.low)} to ${difference(row.high)}).`,
+      `The best of them is ${data.points[best].name}. On workloads that it was not tuned on, ` +
+        `${objective} differs by ${difference(row.difference)} (${difference(row.low)} to ` +
+        `${difference(row.high)}). Assessment: ${row.assessment}.`,
     );
   } else {
     sentences.push(
