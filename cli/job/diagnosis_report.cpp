@@ -331,14 +331,6 @@ std::string unverified_text(const Answered& verdict, bool has_lines) {
   return native_text(native) + excused_text(native, has_lines) + text;
 }
 
-std::string stderr_note(const Answered& result) {
-  if (text_in(result, "stderr_line").empty()) return "";
-  return fmt::format(
-      "note: job {0} wrote to standard error: {1}\n     = help: 'nexa job log {0} --stderr' has "
-      "all of it\n",
-      cell(result, "job"), cell(result, "stderr_line"));
-}
-
 std::string warnings_text(const Answered& verdict) {
   std::string text = disputed_text(verdict);
   for (const Answered& warning : rows_in(verdict, "warnings")) {

@@ -33,10 +33,6 @@ std::string unverified_text(const Answered& verdict, bool has_lines = false);
 /// The warnings about an accepted result, each with its hint.
 std::string warnings_text(const Answered& verdict);
 
-/// The last line of an accepted job's standard error, which may show a failure that its script has
-/// hidden. `result` is a verdict or a listing.
-std::string stderr_note(const Answered& result);
-
 /// A hint that begins with `purpose`. What is to be pasted starts in the first column.
 std::string suggestion_text(const Answered& suggestion, SubmittedBy form, std::string_view purpose);
 

@@ -32,6 +32,7 @@
 #include "cli/job/job_submission.hpp"
 #include "cli/job/job_wait.hpp"
 #include "cli/job/run_directories.hpp"
+#include "cli/job/stderr_notes.hpp"
 #include "cli/job/submit.hpp"
 #include "cli/job/task_listing.hpp"
 #include "cli/job/verdict_report.hpp"
@@ -240,10 +241,7 @@ class RunCommand {
     }
     text += differences_text(verdict);
     std::string warnings = warnings_text(verdict);
-    // The tasks of an array mostly have the same.
-    if (verdict.contains("stderr_line") && !options_.quiet &&
-        !std::exchange(has_stderr_note_, true))
-      warnings += stderr_note(verdict);
+    if (!options_.quiet) warnings += stderr_notes_.note_on(verdict);
     if (text_in(ended, "outcome") == "accepted") {
       auto written = write_outputs(client, job, places.of_job(job));
       if (!written) return written.error();
@@ -304,7 +302,7 @@ class RunCommand {
   Answered document_;
   std::set<std::string> explained_;  ///< the hints that were printed
   std::size_t shown_tasks_ = 0;
-  bool has_stderr_note_ = false;
+  StderrNotes stderr_notes_;
   std::size_t files_ = 0;
   core::Credits cost_;
   bool is_cost_open_ = false;

@@ -18,6 +18,7 @@
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_outputs.hpp"
 #include "cli/job/job_wait.hpp"
+#include "cli/job/stderr_notes.hpp"
 #include "cli/job/task_listing.hpp"
 #include "cli/job/workflow_submission.hpp"
 
@@ -151,8 +152,7 @@ class WorkflowRun {
     for (const Answered& warning : rows_in(job, "warnings")) messages += cell(warning, "message");
     if (warned_.insert(step + '/' + messages).second)
       base::print(warnings_text(written->listing), stderr);
-    const std::string note = options_.quiet ? "" : stderr_note(written->listing);
-    if (!note.empty() && warned_.insert(step).second) base::print(note, stderr);
+    if (!options_.quiet) base::print(stderr_notes_[step].note_on(written->listing), stderr);
     return {};
   }
 
@@ -171,6 +171,7 @@ class WorkflowRun {
   const GlobalOptions& options_;
   std::map<std::uint32_t, Answered> ended_;
   std::set<std::string> warned_;
+  std::map<std::string, StderrNotes> stderr_notes_;  ///< by step
   std::vector<std::uint32_t> started_;
   Answered rows_ = Answered::array();
   bool has_outputs_ = false;

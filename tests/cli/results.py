@@ -149,6 +149,19 @@ class Differences(ResultTest):
         self.assertIn("nothere", self.job("verdict", 1)["stderr_line"])
         self.assertNotIn("standard error", self.accepted("echo 1 > out", "outputs: [out]").stderr)
 
+    def test_a_harmless_line_does_not_hide_the_error_of_another_task(self):
+        script = "echo loaded >&2; [ $NEXA_ARRAY_INDEX != 2 ] || cat gone | cat; echo 1 > out"
+        said = self.accepted(script, "outputs: [out]\narray: 0-3").stderr
+        self.assertEqual(said.count("standard error: loaded"), 1, said)
+        self.assertIn("standard error: cat: gone", said)
+        self.assertNotIn("further tasks", said)
+
+    def test_too_many_error_lines_to_show_are_mentioned(self):
+        script = "echo task $NEXA_ARRAY_INDEX >&2; echo 1 > out"
+        said = self.accepted(script, "outputs: [out]\narray: 0-7").stderr
+        self.assertEqual(said.count("standard error: task"), 5, said)
+        self.assertEqual(said.count("further tasks"), 1, said)
+
 
 class StoredFiles(ResultTest):
     def copies(self):
