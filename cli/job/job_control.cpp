@@ -103,7 +103,7 @@ void add_selection_command(CLI::App* command, CommandContext& context,
   command->add_option("job", given->jobs, "Job IDs, or tasks of arrays")
       ->required()
       ->check(job_or_tasks())
-      ->type_name("JOB…");
+      ->type_name("JOB");
   add_daemon_options(*command, given->daemon);
   command->callback(
       [given, action, &context] { context.exit_code = action(*given, context.options); });

@@ -62,7 +62,7 @@ void add_job_purge_command(CLI::App& group, CommandContext& context) {
   purge->add_option("job", given->jobs, "Job IDs")
       ->required()
       ->check(whole_number(0, UINT32_MAX))
-      ->type_name("JOB…");
+      ->type_name("JOB");
   add_daemon_options(*purge, given->daemon);
   purge->callback([given, &context] { context.exit_code = purge_jobs(*given, context.options); });
 }

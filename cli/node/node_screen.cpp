@@ -171,7 +171,7 @@ void add_screen(CLI::App& node, CommandContext& context) {
       "  nexa node screen --all --wait");
   const auto given = std::make_shared<ScreenArguments>();
   CLI::Option* nodes =
-      screen->add_option("node", given->nodes, "Names of the nodes")->type_name("NODE…");
+      screen->add_option("node", given->nodes, "Names of the nodes")->type_name("NODE");
   screen->add_flag("--all", given->all, "Screen every node")->excludes(nodes);
   screen->add_flag("--wait", given->wait, "Wait for the results");
   add_daemon_options(*screen, given->daemon);

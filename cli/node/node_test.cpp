@@ -202,7 +202,7 @@ void add_node_test_command(CLI::App& node, CommandContext& context) {
   const auto given = std::make_shared<TestArguments>();
   command
       ->add_option("test", given->tests, "Tests to run (default: built-in, and those of --cluster)")
-      ->type_name("TEST…");
+      ->type_name("TEST");
   command->add_option("--time", given->time, "How long to test (default: 30s)")
       ->type_name("DURATION");
   command->add_option("--memory", given->memory, "Memory to test (default: half)")

@@ -78,7 +78,7 @@ void add_tune_audits(CLI::App& tune, CommandContext& context) {
   command
       ->add_option("--results-per-node", goal->results_per_node,
                    "Results that an average node returns before it leaves")
-      ->check(CLI::Range(1, 1'000'000))
+      ->check(CLI::Range(1, 1'000'000).description(""))
       ->type_name("N")
       ->required();
   command->add_option("--hostile", goal->hostile, "Share of nodes that lie (default: 0.2)")

@@ -292,7 +292,7 @@ void add_check_command(CLI::App& root, CommandContext& context) {
   const auto given = std::make_shared<CheckArguments>();
   CLI::Option* jobs =
       command->add_option("job", given->jobs, "Slurm's IDs of jobs, arrays or tasks")
-          ->type_name("SLURM_JOB…");
+          ->type_name("SLURM_JOB");
   command->add_flag("--wait", given->wait, "Wait until none is pending")->needs(jobs);
   command->add_option("--attestation", given->attestation, "Write the signed statements to a file")
       ->type_name("FILE")
