@@ -125,6 +125,16 @@ def hide_sources_from_search(site: Path) -> None:
     path.write_text(json.dumps(index), encoding="utf-8")
 
 
+def keep_options_whole(site: Path) -> None:
+    """A browser would break a line after any hyphen of `--nexa-check`."""
+    def marked(code: re.Match[str]) -> str:
+        return re.sub(r"(?<![\w-])--?\w[\w-]*", r'<span class="option">\g<0></span>', code[0])
+
+    for path in site.rglob("*.html"):
+        text = path.read_text(encoding="utf-8")
+        path.write_text(re.sub(r"<code>[^<]*</code>", marked, text), encoding="utf-8")
+
+
 class Page(HTMLParser):
     def __init__(self, path: Path) -> None:
         super().__init__()
@@ -161,6 +171,7 @@ def main(site: Path) -> int:
         subprocess.run(["mkdocs", "build", "--quiet", "--config-file", settings, "--site-dir",
                         site], check=True)
     hide_sources_from_search(site)
+    keep_options_whole(site)
     broken = broken_links(site)
     print(*broken, sep="\n", end="\n" if broken else "", file=sys.stderr)
     return 1 if broken else 0
