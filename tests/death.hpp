@@ -18,6 +18,7 @@ inline void print_and_abort(const char* condition, const char* why, const char* 
 }  // namespace nexa::test_death
 
 /// Expects `statement` to fail a NEXA_ASSERT whose "CONDITION: WHY" matches `pattern`.
+// NOLINTNEXTLINE(readability-identifier-naming): named like GoogleTest's macros.
 #define EXPECT_ASSERT_DEATH(statement, pattern)                                \
   EXPECT_DEATH(                                                                \
       {                                                                        \

@@ -75,10 +75,11 @@ void print_array_notes(const core::JobDescription& written, const PreparedJob& j
   warn_of_scripts_with(
       job, "SLURM_ARRAY_TASK_ID",
       "which is not set; start the script with 'export SLURM_ARRAY_TASK_ID=$NEXA_ARRAY_INDEX'");
-  if (!formats::job::gets_array_index(written))
+  if (!formats::job::gets_array_index(written)) {
     warn_of_scripts_with(
         job, "NEXA_ARRAY_INDEX",
         "which a named task gets only on request; start the script with 'export NEXA_ARRAY_INDEX'");
+  }
 }
 
 }  // namespace nexa::cli

@@ -35,9 +35,10 @@ std::vector<std::string> SuspectsReport::warnings() const {
   }
   if (!outcomes_.has_names)
     all.emplace_back("without the column JobName, all programs of a user count as one");
-  if (!outcomes_.has_exit_codes)
+  if (!outcomes_.has_exit_codes) {
     all.emplace_back(
         "without the column ExitCode, crashes look like errors, and those of steps are missed");
+  }
   if (!outcomes_.has_steps)
     all.emplace_back("the record has no job steps, so crashes in jobs that complete are missed");
   return all;

@@ -47,9 +47,10 @@ core::Result<void> read_steps(const Call& call, Json description, WorkflowReques
   for (const auto& step : steps.items()) {
     auto job = formats::decode_step_json(step.value());
     if (!job) return job.error();
-    if (job->name != request.name + '.' + step.key())
+    if (job->name != request.name + '.' + step.key()) {
       return core::make_error(core::ErrorCode::invalid_argument,
                               "a step's job must be named WORKFLOW.STEP");
+    }
     request.steps.push_back(step.key());
     request.jobs.push_back(std::move(*job));
   }

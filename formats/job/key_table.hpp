@@ -46,7 +46,8 @@ struct KeyCodec : base::Codec<V> {
 template <class V>
 KeyCodec<std::vector<V>> key_list(const KeyCodec<V>& item, const std::string& expected,
                                   base::Range<std::size_t> size) {
-  return {base::list_of<V>(item, expected, size), [write = item.json](const std::vector<V>& all) {
+  const base::Codec<V>& codec = item;
+  return {base::list_of<V>(codec, expected, size), [write = item.json](const std::vector<V>& all) {
             auto list = nlohmann::ordered_json::array();
             for (const V& value : all) list.push_back(write(value));
             return list;

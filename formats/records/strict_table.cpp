@@ -209,9 +209,10 @@ class StrictTableParser {
           return column < row.width && !row.cells[column].empty();
         });
         if (filled == rows_.end()) continue;
-        if (column > 0)
+        if (column > 0) {
           return in_.error(filled->line,
                            fmt::format("column {} has a value, but no name", column + 1));
+        }
       }
       table.header.cells.push_back(std::move(header_.cells[column]));
       for (std::size_t row = 0; row < rows_.size(); ++row)
