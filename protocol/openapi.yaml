@@ -2445,6 +2445,9 @@ components:
       type: object
       properties:
         undo: {type: boolean}
+        for_repair:
+          type: boolean
+          description: Drain the node in Slurm, until it has passed a retest
     Pardon:
       type: object
       required: [reason]
@@ -2466,7 +2469,7 @@ components:
             required: [name, result, controls]
             properties:
               {name: {type: string}, result: {type: string}, detail: {type: string},
-               controls: {$ref: "#/components/schemas/Controls"}}
+               hint: {type: string}, controls: {$ref: "#/components/schemas/Controls"}}
     Session:
       type: object
       required: [head, terms]

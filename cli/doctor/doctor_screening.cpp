@@ -40,10 +40,11 @@ Finding look_at_screening(const std::string& socket) {
   if (total > most) findings.push_back(fmt::format("and {} more", total - most));
   return {breaker_open ? Health::problem : Health::warning,
           fmt::format("{}", fmt::join(findings, ", ")),
-          breaker_open ? "many nodes of one tier fail: look for a common cause, then drain or "
-                         "pardon them; 'nexa node list' shows all"
-                       : "'nexa node show NODE' has the details; after a repair: nexa node pardon "
-                         "NODE --reason TEXT"};
+          breaker_open
+              ? "many nodes of one tier fail: look for a common cause, then drain or "
+                "pardon them; 'nexa node list' shows all"
+              : "'nexa node show NODE' has the details; before a repair on Slurm: nexa node drain "
+                "NODE --for-repair; after it: nexa node pardon NODE --reason TEXT"};
 }
 
 }  // namespace nexa::cli

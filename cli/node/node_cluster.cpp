@@ -26,6 +26,7 @@ struct ClusterNodeArguments {
   DaemonChoice daemon;
   std::string node;
   bool undo = false;
+  bool for_repair = false;
 };
 
 std::string memory_cell(const Answered& node) {
@@ -113,18 +114,41 @@ std::string members_text(const Answered& object, const std::string& indent) {
   return text;
 }
 
+int drain_for_repair(const ClusterNodeArguments& given, const GlobalOptions& options) {
+  const auto text = [&](const Answered& node) {
+    if (options.quiet) return std::string();
+    return fmt::format("node {}: takes no new jobs until it has passed a retest\n",
+                       cell(node, "name")) +
+           base::labelled_line("hint", fmt::format("after the repair: nexa node pardon {0} "
+                                                   "--reason TEXT && nexa node screen {0} --wait",
+                                                   cell(node, "name")));
+  };
+  // An older nexad ignores the option, and answers without a fence.
+  return ask_daemon(given.daemon,
+                    {.call = "node.drain",
+                     .with = Answered{{"node", given.node}, {"for_repair", true}},
+                     .schema = "nexa.node_drain/1",
+                     .needs = {"fence"},
+                     .text = text},
+                    options);
+}
+
 int drain_node(const ClusterNodeArguments& given, const GlobalOptions& options) {
-  const Question question{.call = "node.drain",
-                          .with = Answered{{"node", given.node}, {"undo", given.undo}},
-                          .schema = "nexa.node_drain/1",
-                          .needs = {},
-                          .text = [&](const Answered& answer) {
-                            if (options.quiet) return std::string();
-                            return fmt::format("node {}: {}\n", shown(given.node),
-                                               member(answer, "state").is_null()
-                                                   ? (given.undo ? "up" : "draining")
-                                                   : cell(answer, "state"));
-                          }};
+  if (given.for_repair) return drain_for_repair(given, options);
+  const Question question{
+      .call = "node.drain",
+      .with = Answered{{"node", given.node}, {"undo", given.undo}},
+      .schema = "nexa.node_drain/1",
+      .needs = {},
+      .text = [&](const Answered& answer) {
+        if (options.quiet) return std::string();
+        return fmt::format("node {}: {}\n", shown(given.node),
+                           member(answer, "state").is_null() ? (given.undo ? "up" : "draining")
+                                                             : cell(answer, "state")) +
+               (given.undo && text_in(member(answer, "fence"), "stage") == "testing"
+                    ? base::labelled_line("note", "the node returns when it has passed its retest")
+                    : "");
+      }};
   return ask_daemon(given.daemon, question, options);
 }
 
@@ -179,13 +203,21 @@ void add_cluster_node_commands(CLI::App& node, CommandContext& context) {
                                "  nexa node list --json");
   add_daemon_options(*list, given->daemon);
   list->callback([given, &context] { context.exit_code = list_nodes(*given, context.options); });
-  CLI::App* drain = add_command(node, "drain", "Stop scheduling new replicas on a node",
-                                "For administrators. Running replicas are not affected.\n\n"
-                                "Examples:\n"
-                                "  nexa node drain n03\n"
-                                "  nexa node drain n03 --undo");
+  CLI::App* drain = add_command(
+      node, "drain", "Stop scheduling new replicas or jobs on a node",
+      "For administrators. Without --for-repair, Slurm still starts ordinary jobs on the node.\n"
+      "Running replicas and jobs are not affected.\n\n"
+      "Examples:\n"
+      "  nexa node drain n03\n"
+      "  nexa node drain n03 --for-repair\n"
+      "  nexa node drain n03 --undo");
   drain->add_option("node", given->node, "Name of the node")->required()->type_name("NODE");
-  drain->add_flag("--undo", given->undo, "Resume scheduling on the node");
+  CLI::Option* undo = drain->add_flag(
+      "--undo", given->undo, "Resume scheduling on the node; after --for-repair, start its retest");
+  drain
+      ->add_flag("--for-repair", given->for_repair,
+                 "Drain the node in Slurm, until it has passed a retest")
+      ->excludes(undo);
   add_daemon_options(*drain, given->daemon);
   drain->callback([given, &context] { context.exit_code = drain_node(*given, context.options); });
   CLI::App* revoke =

@@ -18,6 +18,7 @@
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
+#include "cli/common/wait_notices.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -59,27 +60,6 @@ void follow_screening(Answered& row, const Answered& node) {
   row["controls"] = controls;
 }
 
-/// Prints why a screening waits, once the reason has lasted for a while.
-class WaitNotices {
- public:
-  void update(const Answered& node) {
-    const std::string reason = text_in(member(node, "controls"), "waiting");
-    const auto now = std::chrono::steady_clock::now();
-    Notice& notice = notices_[text_in(node, "name")];
-    if (notice.reason != reason) notice = {reason, now + std::chrono::seconds(10)};
-    if (reason.empty() || now < notice.due) return;
-    notice.due = std::chrono::steady_clock::time_point::max();
-    fmt::print(stderr, "nexa: the screening of {} {}\n", cell(node, "name"), shown(reason));
-  }
-
- private:
-  struct Notice {
-    std::string reason;
-    std::chrono::steady_clock::time_point due;
-  };
-  std::map<std::string, Notice> notices_;
-};
-
 /// Polls until each requested screening has a result.
 core::Result<void> wait_for_screening(protocol::Client& client, Answered& rows, bool is_quiet) {
   WaitNotices notices;
@@ -99,8 +79,12 @@ core::Result<void> wait_for_screening(protocol::Client& client, Answered& rows, 
       nodes.emplace(text_in(node, "name"), node);
     }
     for (Answered& row : rows) {
-      if (is_open(row)) follow_screening(row, nodes[text_in(row, "name")]);
-      if (is_open(row) && !is_quiet) notices.update(nodes[text_in(row, "name")]);
+      const Answered& node = nodes[text_in(row, "name")];
+      if (is_open(row)) follow_screening(row, node);
+      if (is_open(row) && !is_quiet) {
+        notices.update("the screening of " + cell(node, "name"),
+                       text_in(member(node, "controls"), "waiting"));
+      }
     }
   }
   return {};
@@ -109,10 +93,12 @@ core::Result<void> wait_for_screening(protocol::Client& client, Answered& rows, 
 std::string screening_text(const Answered& answer, const GlobalOptions& options) {
   if (options.quiet) return {};
   Table table({"NODE", "RESULT", "DETAIL"});
+  std::string hint;
   for (const Answered& row : rows_in(answer, "nodes")) {
     table.add({cell(row, "name"), cell(row, "result"), cell(row, "detail")});
+    if (hint.empty() && row.contains("hint")) hint = base::labelled_line("hint", cell(row, "hint"));
   }
-  return table.text(options);
+  return table.text(options) + (options.parsable ? "" : hint);
 }
 
 int screen_nodes(const ScreenArguments& given, const GlobalOptions& options) {

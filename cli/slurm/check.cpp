@@ -22,6 +22,7 @@
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
+#include "cli/common/wait_notices.hpp"
 #include "cli/slurm/check_text.hpp"
 #include "cli/slurm/slurm_submission.hpp"
 
@@ -157,7 +158,21 @@ core::Result<void> add_checks(protocol::Client& client, const std::string& job, 
   return {};
 }
 
-core::Result<Answered> checks_of(protocol::Client& client, const CheckArguments& given) {
+/// A repeat needs the chosen nodes, so it waits for as long as one of them is drained.
+void explain_pending_repeats(const Answered& answer, WaitNotices& notices) {
+  for (const Answered& row : rows_in(answer, "checks")) {
+    for (const Answered& repeat : rows_in(row, "repeats")) {
+      if (text_in(repeat, "outcome") != "pending") continue;
+      notices.update(
+          fmt::format("repeat of job {} on {}:", cell(row, "job"), cell(repeat, "nodes")),
+          text_in(repeat, "reason"));
+    }
+  }
+}
+
+core::Result<Answered> checks_of(protocol::Client& client, const CheckArguments& given,
+                                 const GlobalOptions& options) {
+  WaitNotices notices;
   std::chrono::steady_clock::time_point last_pending = std::chrono::steady_clock::now();
   // Each look is a request to slurmctld.
   for (std::chrono::milliseconds pause{100};;
@@ -181,6 +196,7 @@ core::Result<Answered> checks_of(protocol::Client& client, const CheckArguments&
       return answer;
     }
     if (!given.wait) return answer;
+    if (!options.quiet && !options.json) explain_pending_repeats(answer, notices);
     for (const auto end = std::chrono::steady_clock::now() + pause;
          std::chrono::steady_clock::now() < end;
          std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
@@ -212,11 +228,12 @@ core::Result<void> save_attestation(protocol::Client& client, const CheckArgumen
 }
 
 /// Returns the numbers of the new checks. With --wait, it first waits for the job's own check.
-core::Result<Answered> ask_for_repeats(protocol::Client& client, const CheckArguments& given) {
+core::Result<Answered> ask_for_repeats(protocol::Client& client, const CheckArguments& given,
+                                       const GlobalOptions& options) {
   if (given.repeat_on.empty()) return Answered::array();
   if (given.jobs.size() != 1)
     return core::make_error(core::ErrorCode::invalid_argument, "--repeat-on needs exactly one job");
-  if (const auto waited = checks_of(client, given); !waited) return waited.error();
+  if (const auto waited = checks_of(client, given, options); !waited) return waited.error();
   const auto asked = client.call(
       "check.repeat", Answered{{"slurm_job", given.jobs.front()}, {"nodes", given.repeat_on}});
   if (!asked) return asked.error();
@@ -262,9 +279,9 @@ int show_checks(const CheckArguments& given, const GlobalOptions& options) {
   ::setenv("SLURM_TIME_FORMAT", "%s", 1);  // NOLINT(concurrency-mt-unsafe): there is one thread
   auto link = connect_daemon(given.daemon, options);
   if (!link) return report_call_error(link.error(), options);
-  const auto repeats = ask_for_repeats(link->client, given);
+  const auto repeats = ask_for_repeats(link->client, given, options);
   if (!repeats) return report_call_error(repeats.error(), options);
-  const auto answer = checks_of(link->client, given);
+  const auto answer = checks_of(link->client, given, options);
   if (!answer) return report_call_error(answer.error(), options);
   if (auto saved = given.attestation.empty() ? core::Result<void>()
                                              : save_attestation(link->client, given, options);

@@ -132,9 +132,37 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
              !(is_retest && slurm->is_drained_by_nexad())) {
     row["result"] = slurm->is_drained_by_nexad() ? "drained" : "skipped";
     row["detail"] = slurm->state + " in Slurm: " + slurm->reason;
+    if (slurm->is_drained() && !slurm->is_drained_by_nexad() && !node.agent) {
+      row["hint"] = "to retest " + node.node.name + " before it takes jobs, " +
+                    (node.screening.fence.is_closed()
+                         ? ""
+                         : "run 'nexa node drain " + node.node.name + " --for-repair', and then ") +
+                    "resume it in Slurm";
+    }
   }
   row["controls"] = known["controls"];
   return row;
+}
+
+/// False after an answer.
+bool demand_control_jobs(const Call& call) {
+  if (call.events.cluster().features().attributes_faults()) return true;
+  refuse(call, core::ErrorCode::unsupported, "the rule set 'strikes' has no control jobs",
+         "remove 'rules' from 'validation' in the cluster file");
+  return false;
+}
+
+void answer_drain_for_repair(const Call& call, const std::string& name) {
+  const NodeRecord* const node = node_called(call, name, "/node");
+  if (node == nullptr || !demand_control_jobs(call)) return;
+  if (node->removed || node->agent || call.backends.slurm_node(name) == nullptr) {
+    return refuse(call, core::ErrorCode::unsupported,
+                  "Slurm has not reported the node '" + name + '\'',
+                  "to keep replicas off any other node: nexa node drain " + name);
+  }
+  if (const auto told = drain_for_repair(call.events, *node, call.caller.user); !told)
+    return refuse(call, told.error());
+  answer_with(call, assessed_row(call, *node));
 }
 
 /// The checked jobs on the node that replicas have outvoted, as far as they are in memory.
@@ -224,21 +252,22 @@ void call_node_drain(Call&& call) {
   if (!name) return;
   const auto undo = flag_of(call, "undo");
   if (!undo) return;
+  const auto for_repair = flag_of(call, "for_repair");
+  if (!for_repair) return;
+  if (*for_repair && !*undo) return answer_drain_for_repair(call, *name);
   if (!tell(call, NodeDrained{.node = *name, .undo = *undo, .by = call.caller.user})) return;
-  CallAnswer answer;
-  answer.result = assessed_row(call, *call.events.cluster().find_node(*name));
-  call.answer(std::move(answer));
+  const NodeRecord& node = *call.events.cluster().find_node(*name);
+  if (*undo && is_drained_for_repair(node)) {
+    if (const auto told = start_retest(call.events, node); !told) return refuse(call, told.error());
+  }
+  answer_with(call, assessed_row(call, node));
 }
 
 void call_node_screen(Call&& call) {
   if (!demand_admin(call)) return;
   const auto nodes = nodes_to_screen(call);
   if (!nodes) return;
-  if (!call.events.cluster().features().attributes_faults()) {
-    refuse(call, core::ErrorCode::unsupported, "the rule set 'strikes' has no control jobs",
-           "remove 'rules' from 'validation' in the cluster file");
-    return;
-  }
+  if (!demand_control_jobs(call)) return;
   CallAnswer answer;
   answer.result["nodes"] = Json::array();
   for (const core::NodeId id : *nodes) {

@@ -143,7 +143,9 @@ void SlurmHealth::look_for_fault(const NodeRecord& node) {
   const bool drains = is_fenced_off(node) || (may_drain && breaker_allows(node, standing.spared));
   if (is_known && !drains) return;
   const NodeFenced fact{node.node.name, drains ? FenceStage::to_drain : FenceStage::noted,
-                        standing.fault.job, reason_for(node, standing.fault)};
+                        standing.fault.job,
+                        std::string(is_drained_for_repair(node) ? repair_prefix : "") +
+                            reason_for(node, standing.fault)};
   if (!events_.tell(fact)) return;
   spdlog::warn("node {} is {} in Slurm: {}", fact.node, drains ? "drained" : "not drained",
                fact.reason);

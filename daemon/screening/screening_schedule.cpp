@@ -119,7 +119,7 @@ std::set<core::NodeId> ScreeningSchedule::cancel_waiting_screenings(core::Durati
 
 void ScreeningSchedule::request_if_due(const NodeRecord& node,
                                        const formats::ScreeningSettings& settings) {
-  if (node.removed || node.drained || node.quarantine) return;
+  if (node.removed || node.drained || node.quarantine || is_drained_for_repair(node)) return;
   if (node.agent && !node.agent->takes_work()) return;
   const auto requested = requested_.find(node.id);
   const NodeFence& fence = node.screening.fence;

@@ -1,11 +1,37 @@
 #include "daemon/verify/retest.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <vector>
 
+#include "daemon/verify/node_assessment.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
+
+bool is_drained_for_repair(const NodeRecord& node) {
+  return node.screening.fence.is_closed() && node.screening.fence.reason.starts_with(repair_prefix);
+}
+
+core::Result<void> drain_for_repair(EventSink& events, const NodeRecord& node,
+                                    const std::string& by) {
+  const NodeFence& fence = node.screening.fence;
+  if (fence.stage == FenceStage::testing) {
+    return core::make_error(core::ErrorCode::conflict,
+                            "node '" + node.node.name + "' is in its retest",
+                            "wait for the result: nexa node screen " + node.node.name + " --wait");
+  }
+  if (is_drained_for_repair(node)) return {};
+  std::string evidence = fence.reason;
+  if (fence.stage == FenceStage::none || fence.stage == FenceStage::passed) {
+    evidence = estimate_text(events.cluster(), node);
+    evidence += (evidence.empty() ? "see nexa node report " : "; see nexa node report ");
+    evidence += node.node.name;
+  }
+  return events.tell(NodeFenced{node.node.name, FenceStage::to_drain, fence.evidence,
+                                fmt::format("{}drained by {}; {}", repair_prefix, by, evidence)});
+}
 
 core::Result<void> start_retest(EventSink& events, const NodeRecord& node) {
   const NodeFence& fence = node.screening.fence;

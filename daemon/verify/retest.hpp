@@ -1,8 +1,21 @@
 #pragma once
 
+#include <string>
+#include <string_view>
+
 #include "daemon/events/event_sink.hpp"
 
 namespace nexa::daemon {
+
+/// Begins the reason of a fence that an administrator has requested. It is stored with the fence.
+inline constexpr std::string_view repair_prefix = "for repair: ";
+
+/// Whether the node waits for an administrator, and therefore gets no periodic retest.
+bool is_drained_for_repair(const NodeRecord& node);
+
+/// Drains a Slurm node at the request of the administrator `by`, until it has passed a retest.
+core::Result<void> drain_for_repair(EventSink& events, const NodeRecord& node,
+                                    const std::string& by);
 
 /// Requests the retest of a node that nexad has drained in Slurm.
 ///
