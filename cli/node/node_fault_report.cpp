@@ -87,6 +87,10 @@ core::Result<void> add_jobs_of_node(Answered& report, const Answered& checks,
   if (!lines) return lines.error();
   report["jobs"] = jobs_since(*lines, since_s);
   add_outvoted(report["jobs"], checks, since_s);
+  std::stable_sort(report["jobs"].begin(), report["jobs"].end(),
+                   [](const Answered& a, const Answered& b) {
+                     return number_in(a, "start_us") < number_in(b, "start_us");
+                   });
   std::set<std::string> users;
   for (const Answered& job : report["jobs"]) users.insert(text_in(job, "user"));
   report["users"] = users;
