@@ -48,7 +48,7 @@ struct TimeOfDay {
 };
 
 TimeOfDay time_of_day(std::string_view text) {
-  text = text.substr(0, text.find('.'));
+  text = text.substr(0, text.find('.', text.rfind(':')));  // a field may also begin with a dot
   const bool has_seconds = std::count(text.begin(), text.end(), ':') > 1;
   const std::size_t end = text.size() - (has_seconds ? 3 : 0);
   return {two_digits(text, end - 3) * hour_s + two_digits(text, end) * 60 +
