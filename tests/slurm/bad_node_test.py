@@ -46,7 +46,8 @@ class Screening(BadNodeTest):
 
     def test_crashes_name_the_node_in_sacct_and_in_nexad_but_do_not_drain_it(self):
         self.faults.switch_on("crash-n5")
-        self.run_everywhere(self.numpy, 6)
+        # ASan, which jobs inherit from a sanitized cluster, would report the intended crashes.
+        self.run_everywhere("unset LD_PRELOAD; " + self.numpy, 6)
 
         def named():
             done = self.lab.succeeds("--json", "node", "suspects")
@@ -141,7 +142,8 @@ class Checks(BadNodeTest):
     def test_without_accounting_crashes_count_too_and_a_name_forges_no_job(self):
         forged = "".join(f"\n{i}|u{i % 3}|main|1|{i}000|1:00|1|FAILED|0:11||n2|a" for i in range(9))
         self.submit_as(NOBODY, "true", f"-Jx{forged}")
-        self.run_everywhere("test $SLURM_JOB_NODELIST != n6 || kill -SEGV $$", 6)
+        crash = "exec env --unset=LD_PRELOAD sh -c 'kill -SEGV $$'"  # without ASan's handler
+        self.run_everywhere(f"test $SLURM_JOB_NODELIST != n6 || {crash}", 6)
         self.until(lambda: self.statuses() == {"n6": "suspect"}, 200)
         self.lab.succeeds("node", "pardon", "n6", "--reason", "repaired")
 

@@ -2,6 +2,7 @@
 """The experiments of checks and tie-breaks. tests/verify/judge/ has the single rules."""
 
 import json
+import os
 import re
 import tarfile
 import time
@@ -65,7 +66,8 @@ class ExperimentsTest(CheckTest):
         self.assertEqual(self.finish(job), "COMPLETED")
         log = self.home / "next"
         self.until(lambda: log.exists() and "]" in log.read_text())
-        self.assertEqual(log.read_text(), "[]\n")
+        # Under ASan, every job of the cluster inherits the sanitizer's runtime.
+        self.assertEqual(log.read_text(), f"[{os.environ.get('LD_PRELOAD', '')}]\n")
 
     def test_a_job_that_failed_says_so(self):
         row = self.assert_outcome(self.checked("sort words; exit 3"), "confirmed",

@@ -61,8 +61,10 @@ class TiersTest(ScriptTest):
         wait_until(lambda: "nexa_declared_huge" in self.features("n4"), 240)
         self.assertIn("nexa_tier_large", self.features("n4"))
         self.assertIn("n4 is demoted from huge", self.lab.succeeds("node", "list"))
-        update = self.lab.succeeds("--json", "cluster", "update", "n4", "--dry-run", "--cluster",
-                                   self.lab.own / "cluster.yaml")
+        # It runs sinfo, whose select plugin may need the runtime of a sanitizer.
+        update = self.slurm("env", f"NEXA_SOCKET={self.lab.socket}", self.lab.programs / "nexa",
+                            "--json", "cluster", "update", "n4", "--dry-run", "--cluster",
+                            self.lab.own / "cluster.yaml")
         self.assertRegex(json.loads(update)["differences"][0]["text"], "^gpus none -> ")
         del self.nodes[3]["misbehaves"]
         self.change_cluster(nodes=self.nodes)
