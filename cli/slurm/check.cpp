@@ -100,8 +100,8 @@ Answered unreported_row(const QueuedTask& task) {
   return {{"job", task.name},
           {"outcome", "unchecked"},
           {"reason",
-           "nexad has no record of it: it was not submitted with --nexa-check, never ran, or its "
-           "node cannot reach nexad"},
+           "nexad has no record of it: it was not submitted with --nexa-check, never ran, belongs "
+           "to another user, or its node cannot reach nexad"},
           {"obstacle", "not_observed"}};
 }
 
