@@ -208,12 +208,11 @@ void add_cluster_node_commands(CLI::App& node, CommandContext& context) {
       "For administrators. Without --for-repair, Slurm still starts ordinary jobs on the node.\n"
       "Running replicas and jobs are not affected.\n\n"
       "Examples:\n"
-      "  nexa node drain n03\n"
       "  nexa node drain n03 --for-repair\n"
       "  nexa node drain n03 --undo");
   drain->add_option("node", given->node, "Name of the node")->required()->type_name("NODE");
-  CLI::Option* undo = drain->add_flag(
-      "--undo", given->undo, "Resume scheduling on the node; after --for-repair, start its retest");
+  CLI::Option* undo = drain->add_flag("--undo", given->undo,
+                                      "Resume scheduling; after --for-repair, start the retest");
   drain
       ->add_flag("--for-repair", given->for_repair,
                  "Drain the node in Slurm, until it has passed a retest")
