@@ -9,17 +9,6 @@
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
-namespace {
-
-/// Whether a control job of the node's retest is about to be submitted, waits or runs.
-bool has_open_screening(const Cluster& cluster, const NodeRecord& node) {
-  const auto id = cluster.coordinator().validator().control_job_of(node.id);
-  const JobRecord* const job = id ? cluster.find(*id) : nullptr;
-  return job != nullptr ? job->description.name == protocol::retest_name
-                        : std::ranges::count(cluster.controls().wanted, node.id) != 0;
-}
-
-}  // namespace
 
 bool is_drained_for_repair(const NodeRecord& node) {
   return node.screening.fence.is_closed() && node.screening.fence.reason.starts_with(repair_prefix);
@@ -46,7 +35,6 @@ core::Result<void> drain_for_repair(EventSink& events, const NodeRecord& node,
 
 core::Result<void> start_retest(EventSink& events, const NodeRecord& node) {
   const NodeFence& fence = node.screening.fence;
-  if (fence.stage == FenceStage::testing && has_open_screening(events.cluster(), node)) return {};
   const NodeFenced fact{node.node.name, FenceStage::testing, fence.evidence, fence.reason};
   if (auto told = events.tell(fact); !told) return told;
   std::vector<core::JobId> others;

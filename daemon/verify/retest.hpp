@@ -20,7 +20,7 @@ core::Result<void> drain_for_repair(EventSink& events, const NodeRecord& node,
 /// Requests the retest of a node that nexad has drained in Slurm.
 ///
 /// Any other control job of the node is cancelled. A node has one at a time, and on a drained node
-/// only a retest can start. If the screening of a retest is open already, nothing changes.
+/// only a retest can start.
 core::Result<void> start_retest(EventSink& events, const NodeRecord& node);
 
 /// Requests the next control job of a retest, if the last one has passed. A retest repeats the job
