@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """By default a wrong job drains no node, so an administrator drains, repairs and retests it."""
 
+import json
 import os
 import select
 import subprocess
@@ -46,6 +47,10 @@ class Repairs(BadNodeTest):
         self.assertIn(f"job {job} was right", detail)
         self.wait_until_returned("n1")
         self.assertNotIn("n1", self.statuses())
+        report = json.loads(self.lab.succeeds("--json", "node", "report", "n1"))
+        starts = [row["start"] for row in report["jobs"]]
+        self.assertGreater(len(set(starts)), 2)
+        self.assertEqual(starts, sorted(starts))
 
     def test_a_node_drained_for_repair_waits_for_its_administrator(self):
         self.assertNotEqual(
