@@ -14,6 +14,7 @@
 #include "daemon/api/owner_notices.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
+#include "daemon/screening/screening_request.hpp"
 #include "daemon/state/owed_repeats.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
@@ -277,9 +278,11 @@ void call_node_screen(Call&& call) {
         !flag_of(call, "all").value_or(false) && node.screening.fence.is_closed();
     Json row = screening_row(call, node, is_retest);
     if (row["result"] == "requested") {
-      const auto told =
-          is_retest ? start_retest(call.events, node)
-                    : call.record(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
+      core::Result<void> told;
+      if (is_retest)
+        told = start_retest(call.events, node);
+      else if (!awaits_screening(call.events.cluster(), node))
+        told = call.record(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
       if (!told) return refuse(call, told.error());
       // The client waits for these counts to grow, and a retest may have cancelled a control job.
       row["controls"] = assessed_row(call, node)["controls"];

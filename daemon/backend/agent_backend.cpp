@@ -15,6 +15,7 @@
 #include "daemon/backend/class_reports.hpp"
 #include "daemon/backend/executors.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/screening/screening_request.hpp"
 #include "ledger/proofs/payword.hpp"
 
 namespace nexa::daemon {
@@ -400,7 +401,7 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
       now - session.check_asked > between_tier_requests && is_tier_check_due(cluster, node, now) &&
       cluster.features().attributes_faults()) {
     session.check_asked = now;
-    static_cast<void>(events_.tell(ScreeningAsked{node.node.name, "tier check"}).has_value());
+    static_cast<void>(request_screening(events_, node, "tier check").has_value());
   }
 }
 

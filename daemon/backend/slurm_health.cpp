@@ -12,6 +12,7 @@
 #include "daemon/backend/slurm_checks.hpp"
 #include "daemon/backend/tier_features.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/screening/screening_request.hpp"
 #include "daemon/state/owed_repeats.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
@@ -50,19 +51,18 @@ void SlurmHealth::node_changed(const SlurmNode* before, const SlurmNode& node) {
       !cluster.controls().accusing_tests(*record, cluster.setup()).empty())
     return spdlog::warn("node {} is up again, and has yet to pass a failed test", node.name);
   spdlog::info("node {} has returned to service; screening it", node.name);
-  static_cast<void>(events_.tell(ScreeningAsked{node.name, "return to service"}).has_value());
+  static_cast<void>(request_screening(events_, *record, "return to service").has_value());
 }
 
 void SlurmHealth::job_decided(const JobRecord& job) {
-  std::set<std::string> nodes;
+  std::set<core::NodeId> nodes;
   for (const ReplicaRecord& replica : job.replicas) {
-    if (replica.verdict.state != validator::ReplicaState::invalid) continue;
-    for (const core::NodeId id : replica.other_nodes) {
-      nodes.insert(events_.cluster().nodes()[id.value].node.name);
-    }
+    if (replica.verdict.state == validator::ReplicaState::invalid)
+      nodes.insert(replica.other_nodes.begin(), replica.other_nodes.end());
   }
-  for (const std::string& node : nodes) {
-    static_cast<void>(events_.tell(ScreeningAsked{node, "outvoted replica"}).has_value());
+  for (const core::NodeId id : nodes) {
+    const NodeRecord& node = events_.cluster().nodes()[id.value];
+    static_cast<void>(request_screening(events_, node, "outvoted replica").has_value());
   }
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/backend/slurm_nodes.hpp"
+#include "daemon/screening/screening_request.hpp"
 #include "daemon/verify/retest.hpp"
 #include "protocol/control_job.hpp"
 
@@ -86,7 +87,7 @@ void ScreeningSchedule::confirm_failures(const formats::ScreeningSettings& setti
       const NodeRecord& next = step.second ? node : *other;
       last = step;
       busy.insert(next.id);
-      static_cast<void>(events_.tell(ScreeningAsked{next.node.name, "schedule"}).has_value());
+      static_cast<void>(request_screening(events_, next, "schedule").has_value());
     }
   }
 }
@@ -137,8 +138,8 @@ void ScreeningSchedule::request_if_due(const NodeRecord& node,
   }
   requested_[node.id] = events_.now();
   due_.insert(node.id);
-  const auto told = is_fenced ? start_retest(events_, node)
-                              : events_.tell(ScreeningAsked{node.node.name, "schedule"});
+  const auto told =
+      is_fenced ? start_retest(events_, node) : request_screening(events_, node, "schedule");
   if (!told) due_.erase(node.id);
 }
 

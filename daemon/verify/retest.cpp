@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <vector>
 
+#include "daemon/screening/screening_request.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "protocol/control_job.hpp"
 
@@ -35,6 +35,7 @@ core::Result<void> drain_for_repair(EventSink& events, const NodeRecord& node,
 
 core::Result<void> start_retest(EventSink& events, const NodeRecord& node) {
   const NodeFence& fence = node.screening.fence;
+  if (fence.stage == FenceStage::testing && awaits_control_job(events.cluster(), node)) return {};
   const NodeFenced fact{node.node.name, FenceStage::testing, fence.evidence, fence.reason};
   if (auto told = events.tell(fact); !told) return told;
   std::vector<core::JobId> others;
@@ -54,11 +55,9 @@ core::Result<void> start_retest(EventSink& events, const NodeRecord& node) {
 bool continue_retest(EventSink& events, const NodeRecord& node) {
   const Cluster& cluster = events.cluster();
   const validator::Validator& validator = cluster.coordinator().validator();
-  if (validator.control_job_of(node.id) ||
-      std::ranges::count(cluster.controls().wanted, node.id) != 0)
-    return true;
+  if (validator.control_job_of(node.id) || awaits_control_job(cluster, node)) return true;
   return !node.quarantine && validator.standing(node.id)->attribution.controls_owed == 0 &&
-         events.tell(ScreeningAsked{node.node.name, "retest"}).has_value();
+         request_screening(events, node, "retest").has_value();
 }
 
 const CheckRecord* open_repeat(const Cluster& cluster, const NodeRecord& node) {
