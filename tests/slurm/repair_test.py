@@ -33,9 +33,10 @@ class Repairs(BadNodeTest):
                       self.lab.succeeds("node", "drain", "n1", "--for-repair"))
         self.wait_until_drained("n1")
         self.assertIn("for repair: drained by root; took part in 1 wrong", self.slurm_state("n1"))
-        screenings = self.node("n1")["controls"]["passed"]
         self.lab.succeeds("node", "pardon", "n1", "--reason", "nothing was repaired")
         self.until(lambda: self.stage("n1") == "testing")
+        # Not earlier: until the retest cancels them, the suspect's control jobs may still pass.
+        screenings = self.node("n1")["controls"]["passed"]
         result, detail = self.screen("n1")
         self.assertEqual(result, "failed", detail)
         self.assertEqual(self.node("n1")["controls"]["passed"], screenings + 1)
