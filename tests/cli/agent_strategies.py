@@ -31,7 +31,9 @@ class WithoutAStrictQuorum(StrategyTest):
         agents = [Agent(self, name, cores=2).start() for name in ("one", "two")]
         alice = self.client("alice")
         gate = self.new_gate()
-        job = {**OFFSITE_JOB, "script": f"sleep 1; {gate}; seq 3 > out.txt"}
+        # A delay stands out only among jobs with regular run times, so a busy machine must not
+        # be able to double them.
+        job = {**OFFSITE_JOB, "script": f"sleep 4; {gate}; seq 3 > out.txt"}
         gate.open()
         for number in [number for _ in range(12) for number in alice.submit(job)]:
             self.accepted(alice, number)
@@ -39,8 +41,9 @@ class WithoutAStrictQuorum(StrategyTest):
         before = {agent.name: self.earned(agent.name) for agent in agents}
         gate.close()
         (number,) = alice.submit(job)
+        gate.wait_for_replicas(1)
         idler = wait_until(lambda: next((agent for agent in agents if agent.executors()), None))
-        self.hold_back(idler.executors(), gate, 12)
+        self.hold_back(idler.executors(), gate, 30)
         self.assertGreaterEqual(len(self.accepted(alice, number)), 2)
         gain = wait_until(lambda: self.earned(idler.name) - before[idler.name])
         self.assertLess(gain, 4 * before[idler.name] / 12)
