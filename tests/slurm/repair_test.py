@@ -37,6 +37,9 @@ class Repairs(BadNodeTest):
         self.until(lambda: self.stage("n1") == "testing")
         # Not earlier: until the retest cancels them, the suspect's control jobs may still pass.
         screenings = self.node("n1")["controls"]["passed"]
+        refused = self.lab.nexa("node", "drain", "n1", "--for-repair")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("node 'n1' is in its retest", refused.stderr)
         result, detail = self.screen("n1")
         self.assertEqual(result, "failed", detail)
         self.assertEqual(self.node("n1")["controls"]["passed"], screenings + 1)
