@@ -237,7 +237,7 @@ class RealFilesTest(HabitTest):
             gate.wait_for_replicas(1)
             self.assertEqual(len(list(directory.rglob("work/r"))), 1)
             self.assertEqual(directory.stat().st_mode & 0o70, 0o70)  # for the user's group
-            self.slurm("scancel", "--user=nobody", "--full", "--signal=KILL")
+            self.slurm("scancel", f"--user={slurm_lab.USER}", "--full", "--signal=KILL")
             gate.open()
             self.checks_of(job)
             self.until(lambda directory=directory: not list(directory.glob("*")))
