@@ -58,6 +58,8 @@ class StoredChecks(OnSlurm, CheckTest):
         super().setUp()
         if time.time() - (self.folder / "expected.json").stat().st_mtime > 3649 * 86400:
             self.skipTest("nexad keeps the files of checks for at most 3650 days")
+        if slurm_lab.USER != "nobody":
+            self.skipTest("the stored checks belong to the user nobody")
         self.move_home(Path(self.expected["home"]))
         # The jobs have read another machine's bash and libc, which would count as changed inputs.
         settings = self.lab.own / "node.yaml"
