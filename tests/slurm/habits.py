@@ -35,8 +35,8 @@ int main(int count, char** words) {
 # The nodes of a test may share one machine, and its cores. Open MPI 5 may then find no route
 # between them with netlink.
 MPI = ("export OMPI_MCA_btl=self,{} OMPI_MCA_pml=ob1 OMPI_MCA_mpi_yield_when_idle=1\n"
-       "export OMPI_MCA_hwloc_base_binding_policy=none OMPI_MCA_rtc=^hwloc PMIX_MCA_gds=hash\n"
-       "export OMPI_MCA_reachable=^netlink\n")
+       "export OMPI_MCA_hwloc_base_binding_policy=none OMPI_MCA_rtc=^hwloc\n"
+       "export OMPI_MCA_reachable=^netlink PMIX_MCA_gds=^ds12,ds21\n")
 APPTAINER = ("apptainer -s exec --no-home -B .:/mnt,$SCRATCH:/data --pwd /mnt $TOOLS/image "
              "/bin/sh -c ")
 # Observers list no hidden directory, so here only times tell what existed.
