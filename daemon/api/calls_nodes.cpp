@@ -279,10 +279,11 @@ void call_node_screen(Call&& call) {
     Json row = screening_row(call, node, is_retest);
     if (row["result"] == "requested") {
       core::Result<void> told;
-      if (is_retest)
+      if (is_retest) {
         told = start_retest(call.events, node);
-      else if (!awaits_screening(call.events.cluster(), node))
+      } else if (!awaits_screening(call.events.cluster(), node)) {
         told = call.record(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
+      }
       if (!told) return refuse(call, told.error());
       // The client waits for these counts to grow, and a retest may have cancelled a control job.
       row["controls"] = assessed_row(call, node)["controls"];
