@@ -75,6 +75,26 @@ std::vector<std::string> possible_results(const native::View& view, const JobTra
   return paths;
 }
 
+std::vector<std::string> vanished_inputs(const native::View& view, const JobTrace& trace,
+                                         const BlobDirectory& blobs) {
+  auto used = touches_of(view, trace.launch);
+  // A replica that has listed their directory does not look for them by name.
+  for_each_access(blobs.find(trace.inputs), [&](const Access& input) {
+    if (input.kind == Access::Kind::read) used.try_emplace(input.path);
+  });
+  std::vector<std::string> paths;
+  for (const auto& [path, touches] : used) {
+    const auto old = trace.before.find(path);
+    if (old == trace.before.end() || old->second.digest.empty() || !is_original(view, path))
+      continue;
+    const native::FileEntry now = native::entry_at(path);
+    if (now.kind == native::FileKind::deleted ||
+        (includes(touches, Touch::missed) && !now.looks_like(old->second.entry)))
+      paths.push_back(path);
+  }
+  return paths;
+}
+
 JobTrace completed_trace(const native::View& view, JobTrace trace) {
   const std::string container{static_cast<char>(Touch::container), '/'};
   if (set_of_records(view.main_stage().lookups(view.replica)).contains(container))

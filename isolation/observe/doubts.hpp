@@ -26,6 +26,11 @@ struct Doubt {
 /// copies.
 std::vector<std::string> possible_results(const native::View& view, const JobTrace& trace);
 
+/// The kept files that the job or the replica has used, and that were deleted from a real directory
+/// after the view was built. The replica may have missed them. A new view restores them.
+std::vector<std::string> vanished_inputs(const native::View& view, const JobTrace& trace,
+                                         const BlobDirectory& blobs);
+
 /// The job's trace, with what a replica has shown: overwritten files, and unobserved places.
 JobTrace completed_trace(const native::View& view, JobTrace trace);
 

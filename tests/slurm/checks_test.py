@@ -80,6 +80,22 @@ class ChecksTest(CheckTest):
             self.assert_outcome(job, outcome)
         self.assertEqual(self.statuses(), {})
 
+    def test_an_input_that_is_deleted_while_the_replica_runs_is_restored(self):
+        for name, inputs in (("named", "named/in"), ("listed", "listed/*")):
+            with self.subTest(name):
+                self.finish(self.sbatch(f"mkdir {name}; seq 3 > {name}/in"))
+                gate = self.new_gate()
+                job = self.checked(f"{gate}; cat {inputs} > {name}.out")
+                gate.wait_for_replicas(1)
+                gate.release()
+                self.finish(job)
+                gate.wait_for_replicas(1)
+                (self.home / name / "in").unlink()
+                gate.open()
+                row = self.assert_outcome(job, "confirmed")
+                self.assertEqual([replica["matches_job"] for replica in row["replicas"]], [True])
+        self.assertEqual(self.statuses(), {})
+
     def test_a_file_that_varies_does_not_hide_one_that_differs(self):
         job = self.checked(WRONG_ON.format("n1") + "echo $e > e; echo $RANDOM$RANDOM > noise",
                            "-w", "n1")

@@ -228,13 +228,23 @@ class CheckReplica {
     }
     constexpr std::size_t most_record_bytes = 100'000;
     std::set<std::string> directories;
+    // False if a further run is not allowed, or would not have a copy of the path either.
+    const auto copy_in_next_run = [&](const std::string& path) {
+      if (!may_restart || std::count(needs.further.begin(), needs.further.end(), path) != 0)
+        return false;
+      if (records.size() < most_record_bytes && directories.insert(observe::parent_of(path)).second)
+        records += static_cast<char>(Kind::write) + path + '\0';
+      return true;
+    };
     for (const std::string& path : observe::possible_results(view_, trace_)) {
-      if (!may_restart || std::count(needs.further.begin(), needs.further.end(), path) != 0) {
+      if (!copy_in_next_run(path)) {
         return refused("the replica may have taken its result from '" + path +
                        "', which has changed since the job started");
       }
-      if (records.size() < most_record_bytes && directories.insert(observe::parent_of(path)).second)
-        records += static_cast<char>(Kind::write) + path + '\0';
+    }
+    for (const std::string& path : observe::vanished_inputs(view_, trace_, blobs_)) {
+      if (!copy_in_next_run(path))
+        return refused("'" + path + "' has been deleted since the job started");
     }
     if (records.empty()) return records;
     if (auto abandoned = task_.job.has_steps ? abandon_run(run) : core::Result<void>(); !abandoned)
