@@ -43,7 +43,7 @@ class WithoutAStrictQuorum(StrategyTest):
         (number,) = alice.submit(job)
         gate.wait_for_replicas(1)
         idler = wait_until(lambda: next((agent for agent in agents if agent.executors()), None))
-        self.hold_back(idler.executors(), gate, 30)
+        self.hold_back(idler.executors(), gate, 48)
         self.assertGreaterEqual(len(self.accepted(alice, number)), 2)
         gain = wait_until(lambda: self.earned(idler.name) - before[idler.name])
         self.assertLess(gain, 4 * before[idler.name] / 12)
