@@ -14,7 +14,7 @@
 #include "daemon/api/owner_notices.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
-#include "daemon/screening/screening_request.hpp"
+#include "daemon/events/screening_request.hpp"
 #include "daemon/state/owed_repeats.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"

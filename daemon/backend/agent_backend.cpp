@@ -15,7 +15,7 @@
 #include "daemon/backend/class_reports.hpp"
 #include "daemon/backend/executors.hpp"
 #include "daemon/events/event_sink.hpp"
-#include "daemon/screening/screening_request.hpp"
+#include "daemon/events/screening_request.hpp"
 #include "ledger/proofs/payword.hpp"
 
 namespace nexa::daemon {

@@ -12,7 +12,7 @@
 #include "daemon/backend/slurm_checks.hpp"
 #include "daemon/backend/tier_features.hpp"
 #include "daemon/events/event_sink.hpp"
-#include "daemon/screening/screening_request.hpp"
+#include "daemon/events/screening_request.hpp"
 #include "daemon/state/owed_repeats.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "daemon/backend/slurm_nodes.hpp"
-#include "daemon/screening/screening_request.hpp"
+#include "daemon/events/screening_request.hpp"
 #include "daemon/verify/retest.hpp"
 #include "protocol/control_job.hpp"
 

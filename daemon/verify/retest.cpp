@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "daemon/screening/screening_request.hpp"
+#include "daemon/events/screening_request.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "protocol/control_job.hpp"
 

@@ -1,4 +1,4 @@
-#include "daemon/screening/screening_request.hpp"
+#include "daemon/events/screening_request.hpp"
 
 #include <gtest/gtest.h>
 
