@@ -52,6 +52,7 @@ struct Excuse {
   std::uint64_t count = 1;     ///< of lines
   std::string text{};          ///< the subject's first line, with the excused fields in brackets
   bool is_remembered = false;  ///< from an earlier job of the family
+  bool is_doubtful = false;    ///< a field may be random, which a second shifted run shows
 };
 
 /// The subject's differences that nothing excuses.

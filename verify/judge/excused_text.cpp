@@ -203,6 +203,7 @@ class TextExcuser {
     bool is_respaced = context_.is_tie_break && !rules_.tolerance && !changes.empty();
     std::map<Cause, std::pair<EditedLine, bool>> shown;
     bool is_excused = true;
+    bool is_doubtful = false;
     if (changes.empty()) {
       is_excused = rules_.allows_clock && evidence.back().lesson.cause == Cause::clock;
       if (is_excused) shown.try_emplace(Cause::clock, own, false);
@@ -218,6 +219,7 @@ class TextExcuser {
       if (cause != Cause::none && (cause != Cause::clock || rules_.allows_clock) &&
           ((cause != Cause::rounding && cause != Cause::varies) || rules_.allows_rounding)) {
         edited.replace(text_of(change.to), text_of(change.from));
+        is_doubtful = is_doubtful || (cause == Cause::clock && evidence[change.at].is_doubtful);
         shown.try_emplace(cause, own, evident != Cause::none)
             .first->second.first.replace(text_of(change.to),
                                          '[' + std::string(text_of(change.to)) + ']');
@@ -233,6 +235,8 @@ class TextExcuser {
     }
     for (const auto& [cause, example] : shown)
       note_excuse(cause, first_.shapes[line], example.first.text(), example.second);
+    if (is_doubtful && run_ == subject)
+      result_.excuses[listed_.at({first_.shapes[line], Cause::clock})].is_doubtful = true;
     result_.text +=
         is_excused ? std::string(first_.lines[line]) : (is_respaced ? respaced : edited).text();
   }

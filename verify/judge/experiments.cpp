@@ -26,6 +26,12 @@ bool agrees_where_varied(const Judgement& judgement, std::size_t run, std::size_
   });
 }
 
+bool has_doubtful_excuse(const Judgement& judgement) {
+  return std::ranges::any_of(judgement.parts, [](const Part& part) {
+    return std::ranges::any_of(part.excuses, &Excuse::is_doubtful);
+  });
+}
+
 }  // namespace
 
 std::string_view name_of(Variation variation) {
@@ -37,10 +43,15 @@ std::string_view explanation_of(Variation variation) {
 }
 
 Conclusion conclude(const Judgement& judgement, std::span<const Mode> modes, bool names_cause) {
-  if (judgement.agree(subject, reference)) return {.reproduced_by = reference};
+  const bool is_shifted_again = std::ranges::count(modes, Mode::shift) > 1;
+  const auto reproduced_by = [&](std::size_t run) {
+    return has_doubtful_excuse(judgement) && !is_shifted_again ? Conclusion{.next = Mode::shift}
+                                                               : Conclusion{.reproduced_by = run};
+  };
+  if (judgement.agree(subject, reference)) return reproduced_by(reference);
   const bool is_replay = modes[reference] == Mode::replay;
   if (modes.size() == 2) return {.next = is_replay ? Mode::replay : Mode::shift};
-  if (judgement.agree(subject, second_replica)) return {.reproduced_by = second_replica};
+  if (judgement.agree(subject, second_replica)) return reproduced_by(second_replica);
   const auto varies = [](Variation why, std::size_t run = second_replica) {
     return Conclusion{.variation = why, .varying_run = run};
   };
@@ -50,6 +61,7 @@ Conclusion conclude(const Judgement& judgement, std::span<const Mode> modes, boo
   const auto has = [&](Mode mode) { return std::count(modes.begin(), modes.end(), mode) != 0; };
   const Remainder left = judgement.remainder();
   const std::size_t last = modes.size() - 1;
+  if (is_shifted_again) return varies(Variation::race, last);
   if (left.is_steady && modes.size() == 3) return {.next = Mode::distort};
   // A measurement may have kept its value by chance, or nearly so.
   const bool may_be_share =

@@ -6,6 +6,10 @@
 namespace nexa::verify::judge {
 namespace {
 
+/// As shares of a value. The chance that a random number comes so close is about as large.
+constexpr double largest_nudge = 1e-3;
+constexpr double largest_certain_nudge = 1e-5;
+
 bool has_form(std::span<const Field> fields, Form form) {
   return std::any_of(fields.begin(), fields.end(),
                      [form](const Field& field) { return field.form == form; });
@@ -34,11 +38,15 @@ void note_rounding(const Change& change, FieldEvidence& field) {
     field.lesson = {Cause::rounding, exponent};
 }
 
+/// The field's last place, or this share of its value if that is more.
+double margin_of(const Field& field, double share) {
+  return std::max(1.01 * field.last_place(), share * std::abs(field.value()));
+}
+
 /// Two instants that are shifted alike can still be rounded differently.
 bool is_nudge(const Change& change) {
   return change.is(Form::number) &&
-         distance_of(change) <= std::max({1.01 * change.from[0].last_place(), 1e-6,
-                                          1e-3 * std::abs(change.from[0].value())});
+         distance_of(change) <= std::max(margin_of(change.from[0], largest_nudge), 1e-6);
 }
 
 /// After a time: `CET` and `CEST`, or `+0100` and `+0200`.
@@ -155,6 +163,7 @@ void note_shifted(const std::vector<Change>& changes, const Run& run, const Cont
       field.lesson = {Cause::date};
     } else if (is_nudge(change)) {
       field.nudge = std::max(static_cast<float>(distance_of(change)), 1e-30F);
+      field.is_doubtful = distance_of(change) > margin_of(change.from[0], largest_certain_nudge);
       if (is_rounding(change)) note_rounding(change, field);
     } else if (!change.is(Form::time)) {
       for (std::size_t k = 0; k < std::max<std::size_t>(change.from.size(), 1); ++k)
@@ -202,6 +211,16 @@ void note_distorted(const Fields& line, const std::vector<Change>& changes,
       field.is_unscaled = field.lesson.cause != Cause::clock;
       if (field.is_unscaled) field.lesson = {};
     }
+  }
+}
+
+void note_shifted_again(const std::vector<Change>& changes, LineEvidence& evidence) {
+  for (const Change& change : changes) {
+    FieldEvidence& field = evidence[change.at];
+    if (!field.is_doubtful || field.lesson.cause != Cause::clock) continue;
+    if (!is_nudge(change) ||
+        std::abs(distance_of(change) - field.nudge) > margin_of(change.from[0], largest_nudge))
+      field = {.lesson = {}, .varies = true};
   }
 }
 

@@ -19,6 +19,7 @@ struct FieldEvidence {
   bool has_grown = false;    ///< at least twofold under a distorted clock, as a duration does
   bool may_be_result = false;  ///< so it is not remembered
   bool is_undisputed = false;  ///< subject and reference agree on it, so it needs no tie-break
+  bool is_doubtful = false;    ///< a random number could have had its nudge by chance
   float nudge = 0;  ///< by how much the shift has changed it, if that is as little as truncation
 };
 /// For each field, and then one for the spacing between them.
@@ -44,6 +45,9 @@ void note_shifted(const std::vector<Change>& changes, const Run& run, const Cont
 
 /// After `note_shifted`. The run had a fast, uneven clock and the reference's random bytes.
 void note_distorted(const Fields& line, const std::vector<Change>& changes, LineEvidence& evidence);
+
+/// After `note_distorted`. The run had the clock of the shifted run, so a timing is nudged alike.
+void note_shifted_again(const std::vector<Change>& changes, LineEvidence& evidence);
 
 /// The cause for which the evidence excuses a change of a further run.
 Cause shown_cause(const Fields& line, const Change& change, const LineEvidence& evidence);

@@ -99,6 +99,13 @@ void TextEvidence::add_experiment(std::size_t run, const Partners& partners) {
   });
 }
 
+void TextEvidence::add_second_shift(std::size_t run, const Partners& partners) {
+  for_changed_lines(run, partners, [&](std::size_t line, const Fields&, const auto& changes) {
+    if (const auto known = changed_.find(line); known != changed_.end())
+      note_shifted_again(changes, known->second);
+  });
+}
+
 void TextEvidence::note_lessons(std::size_t line) {
   const LineEvidence& evidence = changed_.at(line);
   for (std::size_t field = 0; field + 1 < evidence.size(); ++field) {

@@ -19,6 +19,8 @@ class TextEvidence {
 
   /// The shifted run comes first. `partners` align the reference with the run.
   void add_experiment(std::size_t run, const Partners& partners);
+  /// For a shifted run after the distorted ones. It decides only about doubtful timings.
+  void add_second_shift(std::size_t run, const Partners& partners);
   /// In place of experiments. `partners` align the reference with each run.
   void add_witness(std::span<const Partners> partners, const UserTolerance& tolerance);
   /// After the experiments. A number that the subject shares with the reference may be a result

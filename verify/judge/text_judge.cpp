@@ -23,6 +23,7 @@ class TextJudge {
     TextEvidence evidence(context_, texts_, rules_.file);
     std::vector<Partners> partners(texts_.size());
     bool has_failed = false;
+    bool has_shifted = false;
     for (std::size_t run = 0; run < texts_.size(); ++run) {
       partners[run] = keeps_order || run == reference
                           ? align_in_order(texts_[reference].shapes, texts_[run].shapes)
@@ -32,7 +33,12 @@ class TextJudge {
       // A run that has failed shows nothing, and the later ones need what the shifted one shows.
       has_failed = has_failed || texts_[run].lines.empty() ||
                    context_.runs[run].exit_status != context_.runs[reference].exit_status;
-      if (!has_failed) evidence.add_experiment(run, partners[run]);
+      if (has_failed) continue;
+      if (mode == Mode::shift && std::exchange(has_shifted, true)) {
+        evidence.add_second_shift(run, partners[run]);
+      } else {
+        evidence.add_experiment(run, partners[run]);
+      }
     }
     const bool has_witness = context_.is_tie_break && texts_.size() > witness;
     if (has_witness) evidence.add_witness(partners, rules_.tolerance);

@@ -178,6 +178,40 @@ TEST_F(Experiments, NameWhyAJobVaries) {
   expect("race", "cat /proc/sys/kernel/random/uuid");
 }
 
+/// Prints one of the values in each run, from the job to the fourth replica.
+std::string in_turn(const std::string& values) {
+  return "values=(" + values + "); echo sum $((6 * 7001)) ${values[${SLURMD_NODENAME#node}]}";
+}
+
+TEST_F(Experiments, ExcuseNoRandomNumberThatTheShiftedRunNearlyRepeats) {
+  for (const std::string values : {"77701234 190128618 190178001 2671019876 1234567890",
+                                   "0.771024 0.412345 0.412601 0.931877 0.100239",
+                                   "7.1e-12 3.204e-12 2.517e-12 9.633e-12 1.108e-12"}) {
+    for (const char* const place : {"", " > r", " > r; tar czf r.tgz r; rm r"}) {
+      expect("race", in_turn(values) + place);
+      EXPECT_EQ(lab_.replicas(), 4U);
+    }
+  }
+}
+
+TEST_F(Experiments, ExcuseASpeedThatTwoShiftedRunsRoundAlike) {
+  const std::string script = in_turn("9102.57 8313.61 8314.92 2210.33 8314.92");
+  expect("confirmed", script);
+  EXPECT_EQ(lab_.replicas(), 4U);
+  expect("confirmed", script);
+  EXPECT_EQ(lab_.replicas(), 1U);
+  expect("confirmed", python("for _ in range(30):\n  t = time.time(); time.sleep(0.001)\n"
+                             "  print(6 * 7001, 1 / (time.time() - t))"));
+}
+
+TEST_F(Experiments, ShiftOnceForATimingThatChangesInItsLastDigits) {
+  for (const std::string values : {"0.64 0.71 0.72 2.93", "1.91022301 1.83014941 1.83014965 7.7"}) {
+    lab_.rules.remembered.clear();
+    expect("confirmed", in_turn(values));
+    EXPECT_EQ(lab_.replicas(), 3U);
+  }
+}
+
 TEST_F(Experiments, AllowOnlyTheRoundingThatReplicasShow) {
   expect("confirmed", "echo -$((3000 + 896)).10389610389${SLURMD_NODENAME#node}5");
   expect("outvoted", "echo -$(pick 3896 3974).10389610389${SLURMD_NODENAME#node}5");
