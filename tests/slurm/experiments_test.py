@@ -36,6 +36,14 @@ class ExperimentsTest(CheckTest):
         self.assertEqual(len(row["replicas"]), 3)
         self.pardon("n3")
 
+    def test_a_timing_that_the_shift_changes_slightly_takes_a_fourth_replica(self):
+        script = ("start=$(date +%s%N); t=$(($(date +%s%N) - start))\n"
+                  f"(($(date +%s) < {int(time.time()) + 86400})) || ((t += t / 5000))\n"
+                  "echo energy $((6 * 7001)) in $t ns")
+        for replicas in (4, 1):
+            row = self.assert_outcome(self.checked(script), "confirmed")
+            self.assertEqual([one["matches_job"] for one in row["replicas"]], [True] * replicas)
+
     def test_one_other_node_can_confirm_a_job_but_not_outvote_it(self):
         others = set(self.slurm("sinfo", "-hNo%N").split()) - {"n1", "n2"}
         options = ("-w", "n1", "-x", ",".join(others))
