@@ -37,7 +37,8 @@ def log(root):
 
 def missing_programs(habits):
     return {program for habit in habits for program in habit.needs.split()
-            if not shutil.which(program, path=SEARCH_PATH)}
+            if not shutil.which(program, path=SEARCH_PATH)
+            and not any(Path("/usr/lib").glob(f"*/slurm-wlm/{program}"))}
 
 
 def make_tools(tools):

@@ -1,6 +1,8 @@
 """What ordinary batch scripts do. Each runs in `~/project`, which has the files `in.dat` and
 `notes.txt`. `$SCRATCH` is the user's own directory, and `$COMMON` is shared by all like /tmp."""
 
+import shutil
+import subprocess
 from dataclasses import dataclass
 
 
@@ -13,7 +15,7 @@ class Habit:
     refused: str = ""  # the verified job fails with these words, and changes nothing
     log_varies: bool = False
     may_run_again: bool = False  # if tasks overlap
-    needs: str = ""  # programs, without which it is left out
+    needs: str = ""  # programs and plugins of Slurm, without which it is left out
     is_essential: bool = False  # its check must say "confirmed" on every kind of storage
 
 
@@ -37,6 +39,8 @@ int main(int count, char** words) {
 MPI = ("export OMPI_MCA_btl=self,{} OMPI_MCA_pml=ob1 OMPI_MCA_mpi_yield_when_idle=1\n"
        "export OMPI_MCA_hwloc_base_binding_policy=none OMPI_MCA_rtc=^hwloc\n"
        "export OMPI_MCA_reachable=^netlink PMIX_MCA_gds=^ds12,ds21\n")
+# The TCP transport of Open MPI 6 does not connect nodes that have the same address.
+UCX = "export OMPI_MCA_pml=ucx OMPI_MCA_pml_ucx_{tls,devices}=any UCX_TLS=tcp,self\n"
 APPTAINER = ("apptainer -s exec --no-home -B .:/mnt,$SCRATCH:/data --pwd /mnt $TOOLS/image "
              "/bin/sh -c ")
 # Observers list no hidden directory, so here only times tell what existed.
@@ -45,9 +49,15 @@ LASTING_TMPDIR = "--export=ALL,TMPDIR=$SCRATCH"
 RANDOM = "od -An -N16 -tx1 /dev/urandom"
 
 
+def has_open_mpi_6():
+    return shutil.which("mpicc") and "Open MPI 6." in subprocess.run(
+        ["mpicc", "--showme:version"], capture_output=True, text=True, check=False).stdout
+
+
 def mpi(transport, launcher, options):
-    return Habit(f"{MPI.format(transport)}{launcher} $TOOLS/sum > r", options=options,
-                 needs="mpicc", is_essential=True)
+    settings = MPI.format(transport) + (UCX if transport == "tcp" and has_open_mpi_6() else "")
+    return Habit(f"{settings}{launcher} $TOOLS/sum > r", options=options, is_essential=True,
+                 needs="mpicc mpi_pmix.so" if "pmix" in launcher else "mpicc")
 
 
 def python(*lines):
