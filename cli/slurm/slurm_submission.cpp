@@ -310,7 +310,9 @@ Result<void> check_wishes(SlurmJob job) {
   if (!request) return request.error();
   warn_of_unused_options(job);
   auto taken = try_out(link->client, *request);
-  if (taken || taken.error().code != core::ErrorCode::not_found || job.wish("TIER").empty())
+  // A step refuses an unknown tier itself, with another exit code than srun would have.
+  if (taken || taken.error().code != core::ErrorCode::not_found || job.wish("TIER").empty() ||
+      job.wish("SUBMITTER") != "sbatch")
     return taken;
   return core::make_error(core::ErrorCode::unsatisfiable, taken.error().message,
                           taken.error().hint);

@@ -280,6 +280,7 @@ bool is_refused_by_nexad(int count, char** words) {
   constexpr int refused = 4;
   std::vector<std::string> variables;
   for (const auto& [name, value] : wishes) variables.push_back("SLURM_SPANK_" + name + '=' + value);
+  variables.push_back(std::string("SLURM_SPANK_NEXA_SUBMITTER=") + program_invocation_short_name);
   const auto ended = nexa::slurm::run_briefly(nexa_command(count, words, "slurm-check"),
                                               std::move(variables), patience_s);
   const bool is_refused = ended.exit_status == impossible || ended.exit_status == refused;
