@@ -22,7 +22,9 @@ SKIPS = re.compile(
 TOTALS = re.compile(r"^(?:(?:OK|FAILED) \(.*skipped=|\[  SKIPPED \] |# skipped )(\d+)",
                     re.MULTILINE)
 # Output that contradicts a pass or a skip, or that is too incomplete to show all skips.
-NO_PASS = re.compile(r"^\[  FAILED  \].*|^Ran 0 tests|^OK \(.*expected failures.*|^# todo [1-9]"
+# unittest also runs 0 tests if it skips every class, and then the rules for skips apply.
+NO_PASS = re.compile(r"^\[  FAILED  \].*|^Ran 0 tests(?!.*\n\nOK \(skipped=)"
+                     r"|^OK \(.*expected failures.*|^# todo [1-9]"
                      r"|test output was removed since it exceeds the threshold", re.MULTILINE)
 
 

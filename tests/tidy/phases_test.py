@@ -85,6 +85,17 @@ class Phases(unittest.TestCase):
             self.assertIn("not allowed: s t: test_a: 'no tool'",
                           self.run_phases(script, 1, allowed)[0])
 
+    def test_a_program_that_skips_all_of_its_classes_is_a_skip(self):
+        (self.root / "skipping.py").write_text(SKIPPING.replace(
+            "    def test_a", "    @classmethod\n    def setUpClass(cls):\n"
+            "        raise unittest.SkipTest('no plugin')\n    def test_a"))
+        self.define({"t": f'"{sys.executable}" skipping.py --verbose'})
+        script = "clear_results; phase one run_tests s"
+        self.assertIn("0 passed, 0 failed, 1 skipped",
+                      self.run_phases(script, 0, allowed="s t: *: 'no plugin'\n")[0])
+        self.assertIn("not allowed: s t: setUpClass: 'no plugin'",
+                      self.run_phases(script, 1, allowed="")[0])
+
     def test_a_skip_that_is_only_counted_fails_too(self):
         self.define({"t": f'"{sys.executable}" skipping.py'})
         summary, _ = self.run_phases("clear_results; phase one run_tests s", 1, allowed="")
