@@ -21,8 +21,7 @@ class ReplicaTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         if not all((PLUGINS / name).exists() for name in PLUGIN_NAMES):
-            raise unittest.SkipTest("this build has no Slurm plugins: 'make slurm' says what is "
-                                    "missing")
+            raise unittest.SkipTest("this build has no plugins for slurmctld")
         cls.folder = Path(tempfile.mkdtemp(prefix="nexa-replicas-"))
         cls.addClassCleanup(shutil.rmtree, cls.folder)
         for name in PLUGIN_NAMES:

@@ -23,8 +23,7 @@ class SchedulingLab(SlurmLab):
 
     def up(self, *options):
         if not all((PLUGINS / name).exists() for name in PLUGIN_NAMES):
-            raise unittest.SkipTest("this build has no Slurm plugins: 'make slurm' says what is "
-                                    "missing")
+            raise unittest.SkipTest("this build has no plugins for slurmctld")
         plugins = self.folder / "plugins"
         plugins.mkdir()
         for name in PLUGIN_NAMES:
