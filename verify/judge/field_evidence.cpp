@@ -216,10 +216,15 @@ void note_distorted(const Fields& line, const std::vector<Change>& changes,
 
 void note_shifted_again(const std::vector<Change>& changes, LineEvidence& evidence) {
   for (const Change& change : changes) {
-    FieldEvidence& field = evidence[change.at];
-    if (!field.is_doubtful || field.lesson.cause != Cause::clock) continue;
-    if (!is_nudge(change) ||
-        std::abs(distance_of(change) - field.nudge) > margin_of(change.from[0], largest_nudge))
+    if (!is_nudge(change) || std::abs(distance_of(change) - evidence[change.at].nudge) >
+                                 margin_of(change.from[0], largest_nudge))
+      drop_doubtful_timings(std::span(evidence).subspan(change.at, change.from.size()));
+  }
+}
+
+void drop_doubtful_timings(std::span<FieldEvidence> fields) {
+  for (FieldEvidence& field : fields) {
+    if (field.is_doubtful && field.lesson.cause == Cause::clock)
       field = {.lesson = {}, .varies = true};
   }
 }

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "validator/compare/tolerance.hpp"
@@ -48,6 +49,8 @@ void note_distorted(const Fields& line, const std::vector<Change>& changes, Line
 
 /// After `note_distorted`. The run had the clock of the shifted run, so a timing is nudged alike.
 void note_shifted_again(const std::vector<Change>& changes, LineEvidence& evidence);
+/// For fields that the second shifted run has not repeated.
+void drop_doubtful_timings(std::span<FieldEvidence> fields);
 
 /// The cause for which the evidence excuses a change of a further run.
 Cause shown_cause(const Fields& line, const Change& change, const LineEvidence& evidence);

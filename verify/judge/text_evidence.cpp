@@ -100,6 +100,9 @@ void TextEvidence::add_experiment(std::size_t run, const Partners& partners) {
 }
 
 void TextEvidence::add_second_shift(std::size_t run, const Partners& partners) {
+  for (auto& [line, evidence] : changed_) {
+    if (partners[line] == no_partner) drop_doubtful_timings(evidence);
+  }
   for_changed_lines(run, partners, [&](std::size_t line, const Fields&, const auto& changes) {
     if (const auto known = changed_.find(line); known != changed_.end())
       note_shifted_again(changes, known->second);

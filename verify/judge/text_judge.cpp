@@ -30,15 +30,14 @@ class TextJudge {
                           : align_unordered(run, changed_columns(run), true);
       const Mode mode = context_.runs[run].mode;
       if (context_.is_tie_break || (mode != Mode::shift && !is_distorted(mode))) continue;
+      if (mode == Mode::shift && std::exchange(has_shifted, true)) {
+        evidence.add_second_shift(run, partners[run]);
+        continue;
+      }
       // A run that has failed shows nothing, and the later ones need what the shifted one shows.
       has_failed = has_failed || texts_[run].lines.empty() ||
                    context_.runs[run].exit_status != context_.runs[reference].exit_status;
-      if (has_failed) continue;
-      if (mode == Mode::shift && std::exchange(has_shifted, true)) {
-        evidence.add_second_shift(run, partners[run]);
-      } else {
-        evidence.add_experiment(run, partners[run]);
-      }
+      if (!has_failed) evidence.add_experiment(run, partners[run]);
     }
     const bool has_witness = context_.is_tie_break && texts_.size() > witness;
     if (has_witness) evidence.add_witness(partners, rules_.tolerance);

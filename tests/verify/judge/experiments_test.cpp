@@ -194,6 +194,13 @@ TEST_F(Experiments, ExcuseNoRandomNumberThatTheShiftedRunNearlyRepeats) {
   }
 }
 
+TEST_F(Experiments, ExcuseNoDoubtfulNumberThatTheSecondShiftedRunLacks) {
+  for (const std::string instead : {"exit 1", "exit 0", "{ echo stopped early; exit 0; }"}) {
+    expect("race", "[ $SLURMD_NODENAME != node4 ] || " + instead + '\n' +
+                       in_turn("77701234 190128618 190178001 2671019876"));
+  }
+}
+
 TEST_F(Experiments, ExcuseASpeedThatTwoShiftedRunsRoundAlike) {
   const std::string script = in_turn("9102.57 8313.61 8314.92 2210.33 8314.92");
   expect("confirmed", script);
