@@ -149,5 +149,17 @@ class SrunTest(UserTest):
         self.assertEqual(self.ends(self.begin(*SRUN, "echo", "run"), 5)[0], "")
 
 
+class WithOnlyTheSpankPlugin(UserTest):
+    begin, ends = SrunTest.begin, SrunTest.ends
+
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up(slurm={"isolation": "sandbox"}, spank_only=True)
+
+    def test_the_step_refuses_an_unknown_tier(self):
+        _, said = self.ends(self.begin(*SRUN, "--nexa-tier=hcp", "echo", "run"), 2)
+        self.assertIn("unknown tier 'hcp'", said)
+
+
 if __name__ == "__main__":
     slurm_lab.main()
