@@ -11,6 +11,7 @@
 namespace nexa::daemon {
 
 class Backends;
+class Calendar;
 class EventSink;
 
 /// The queue and the use of cores at one time. Control jobs count only for the cores.
