@@ -125,6 +125,12 @@ class DrainTest(DrainLab):
 
 
 class NodeFailureTest(DrainLab):
+    @classmethod
+    def setUpClass(cls):
+        # With 2, any reply of a node ends its state DOWN. Slurm 26.05 applies a reply up to two
+        # seconds late, so even that of a slurmd which has ended would do so.
+        cls.bring_up(spank_only=True, settings=["ReturnToService=1"])
+
     def set_state(self, node, state, seen):
         self.slurm("scontrol", "update", f"NodeName={node}", f"State={state}", "Reason=test")
         wait_until(lambda: self.node(node).get("slurm_state") == seen)
@@ -137,11 +143,12 @@ class NodeFailureTest(DrainLab):
         wait_until(lambda: self.node("n4").get("slurm_state") == "idle")
         self.lab.succeeds("node", "screen", "n4")
         self.until(started.read_text, 240)  # Slurm calls the job running before it has begun
-        self.lab.end(["n4"])  # or its slurmd would register again at once
+        self.lab.end(["n4"])
         self.set_state("n4", "DOWN", "down")
         # If nexad has stalled, it waits two more minutes for the result.
         self.until(lambda: self.node("n4")["assessment"]["status"] == "suspect", 240)
         self.assertIn("the node went down", self.node("n4")["assessment"]["evidence"])
+        self.slurm("scontrol", "update", "NodeName=n4", "State=RESUME")
         self.lab.start("n4")
         wait_until(lambda: self.node("n4")["controls"]["inconclusive"] == 2
                    and self.node("n4")["slurm_state"] == "idle", 120)
