@@ -26,9 +26,14 @@ bool agrees_where_varied(const Judgement& judgement, std::size_t run, std::size_
   });
 }
 
-bool has_doubtful_excuse(const Judgement& judgement) {
-  return std::ranges::any_of(judgement.parts, [](const Part& part) {
-    return std::ranges::any_of(part.excuses, &Excuse::is_doubtful);
+bool has_doubtful_excuse(const Part& part) {
+  return std::ranges::any_of(part.excuses, &Excuse::is_doubtful);
+}
+
+/// Whether a doubtful excuse is in a file that the run lacks, or whose copy was not read.
+bool leaves_doubt(const Judgement& judgement, std::size_t run) {
+  return std::ranges::any_of(judgement.parts, [&](const Part& part) {
+    return has_doubtful_excuse(part) && part.differs(run) && part.versions[run].path.empty();
   });
 }
 
@@ -44,23 +49,25 @@ std::string_view explanation_of(Variation variation) {
 
 Conclusion conclude(const Judgement& judgement, std::span<const Mode> modes, bool names_cause) {
   const bool is_shifted_again = std::ranges::count(modes, Mode::shift) > 1;
+  const std::size_t last = modes.size() - 1;
+  const auto varies = [](Variation why, std::size_t run = second_replica) {
+    return Conclusion{.variation = why, .varying_run = run};
+  };
   const auto reproduced_by = [&](std::size_t run) {
-    return has_doubtful_excuse(judgement) && !is_shifted_again ? Conclusion{.next = Mode::shift}
-                                                               : Conclusion{.reproduced_by = run};
+    if (!is_shifted_again && std::ranges::any_of(judgement.parts, has_doubtful_excuse))
+      return Conclusion{.next = Mode::shift};
+    return leaves_doubt(judgement, last) ? varies(Variation::race, last)
+                                         : Conclusion{.reproduced_by = run};
   };
   if (judgement.agree(subject, reference)) return reproduced_by(reference);
   const bool is_replay = modes[reference] == Mode::replay;
   if (modes.size() == 2) return {.next = is_replay ? Mode::replay : Mode::shift};
   if (judgement.agree(subject, second_replica)) return reproduced_by(second_replica);
-  const auto varies = [](Variation why, std::size_t run = second_replica) {
-    return Conclusion{.variation = why, .varying_run = run};
-  };
   const bool is_repeated = judgement.agree(second_replica, reference);
   if (is_replay) return is_repeated ? Conclusion() : varies(Variation::race);
 
   const auto has = [&](Mode mode) { return std::count(modes.begin(), modes.end(), mode) != 0; };
   const Remainder left = judgement.remainder();
-  const std::size_t last = modes.size() - 1;
   if (is_shifted_again) return varies(Variation::race, last);
   if (left.is_steady && modes.size() == 3) return {.next = Mode::distort};
   // A measurement may have kept its value by chance, or nearly so.

@@ -159,7 +159,8 @@ class Reporter {
     if (modes.back() >= judge::Mode::shift && has_other_status(runs_.size() - 1) &&
         !has_other_status(subject)) {
       return set(Obstacle::replica_failed,
-                 difference_ + " differs, and the script exits with " +
+                 (differing_.empty() ? "a possible timing" : difference_) +
+                     " differs, and the script exits with " +
                      std::to_string(runs_.back().result.exit_status) +
                      " under the altered clock that would show why; try --nexa-check=replay");
     }

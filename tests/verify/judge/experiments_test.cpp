@@ -196,8 +196,10 @@ TEST_F(Experiments, ExcuseNoRandomNumberThatTheShiftedRunNearlyRepeats) {
 
 TEST_F(Experiments, ExcuseNoDoubtfulNumberThatTheSecondShiftedRunLacks) {
   for (const std::string instead : {"exit 1", "exit 0", "{ echo stopped early; exit 0; }"}) {
-    expect("race", "[ $SLURMD_NODENAME != node4 ] || " + instead + '\n' +
-                       in_turn("77701234 190128618 190178001 2671019876"));
+    for (const char* const place : {"", " > r", " > r; tar czf r.tgz r; rm r"}) {
+      expect("race", "[ $SLURMD_NODENAME != node4 ] || " + instead + '\n' +
+                         in_turn("77701234 190128618 190178001 2671019876") + place);
+    }
   }
 }
 
