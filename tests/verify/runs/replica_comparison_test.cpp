@@ -139,7 +139,7 @@ TEST_F(TieBreak, VotesForNoValueThatOnlyAnExcuseGivesIt) {
   const std::string right = "at 1 e 893\nat 4 e 863\nat 9 e 17\n";
   const std::string wrong = "at 1 e 793\nat 4 e 863\nat 9 e 17\n";
   const std::string many =
-      "at 1 e 893\nat 2 e 8\nat 3 e 7\nat 4 e 863\nat 5 e 5\nat 6 e 4\nat 9 e 17\n";
+      "at 2 e 8\nat 3 e 7\nat 4 e 863\nat 5 e 5\nat 6 e 4\nat 7 e 3\nat 9 e 17\n";
   EXPECT_EQ(outcome({{"r", {right, wrong, many}}, {"s", Texts(3, "42\n")}}), "none");
   EXPECT_EQ(outcome({{"r", {wrong, right, many}}, {"s", Texts(3, "42\n")}}), "none");
 }
