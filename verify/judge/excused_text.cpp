@@ -112,8 +112,9 @@ class TextExcuser {
 
   /// Notes a progress line whose values differ from those of other runs at the same step.
   bool is_contradicted() {
-    if (run_ != subject || !evidence_.is_contradicted(position_)) return false;
+    if (!evidence_.is_contradicted(run_, position_)) return false;
     note_difference({}, false);
+    result_.contradicted_lines.insert(own_.lines[position_]);
     return true;
   }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,6 +32,8 @@ struct ExcusedText {
   std::uint64_t differences = 0;
   std::uint64_t first_difference = 0;  ///< a line, from 1
   bool has_computed = false;           ///< a field is equal that is no constant of the script
+  /// Progress lines that another run contradicts, in a column that two runs repeat step by step.
+  std::set<std::string_view> contradicted_lines;
   std::vector<std::string_view> foreign_lines;  ///< of a shared text; they are left out
   bool has_foreign_lines_between = false;       ///< and not only at its start
 };

@@ -24,15 +24,17 @@ double distance_of(const Change& change) {
   return std::abs(change.from[0].value() - change.to[0].value());
 }
 
-/// Numbers with few digits may be binary32.
+/// Numbers with few digits may be binary32. The shorter of two may only omit trailing zeros.
 int largest_rounding_exponent(const Change& change) {
-  return change.from[0].significant_digits() <= 9 ? -5 : -9;
+  const int digits =
+      std::max(change.from[0].significant_digits(), change.to[0].significant_digits());
+  return digits <= 9 ? -5 : -9;
 }
 
-/// A few replicas show less than the whole spread.
 void note_rounding(const Change& change, FieldEvidence& field) {
-  const auto exponent = static_cast<std::int8_t>(std::clamp<double>(
-      std::ceil(std::log10(relative_size(change))) + 2, -13, largest_rounding_exponent(change)));
+  const auto exponent = static_cast<std::int8_t>(
+      std::clamp<double>(std::ceil(std::log10(relative_size(change))) + unseen_rounding_exponent,
+                         -13, largest_rounding_exponent(change)));
   if (field.lesson.cause == Cause::none ||
       (field.lesson.cause == Cause::rounding && field.lesson.exponent < exponent))
     field.lesson = {Cause::rounding, exponent};

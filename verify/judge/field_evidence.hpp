@@ -21,6 +21,7 @@ struct FieldEvidence {
   bool may_be_result = false;  ///< so it is not remembered
   bool is_undisputed = false;  ///< subject and reference agree on it, so it needs no tie-break
   bool is_doubtful = false;    ///< a random number could have had its nudge by chance
+  bool is_noise = false;  ///< the witness's change is not far enough below the subject's for a vote
   float nudge = 0;  ///< by how much the shift has changed it, if that is as little as truncation
 };
 /// For each field, and then one for the spacing between them.
@@ -32,6 +33,8 @@ Cause evident_cause(const Change& change, const Run& run, const Context& context
 /// The relative size of a change between two real numbers. Infinite for any other.
 double relative_size(const Change& change);
 bool is_rounding(const Change& change);
+/// A few replicas show less than the whole spread of rounding, by up to this power of ten.
+constexpr int unseen_rounding_exponent = 2;
 
 using UserTolerance = std::optional<validator::compare::Tolerance>;
 bool is_tolerated(const Change& change, const UserTolerance& tolerance);

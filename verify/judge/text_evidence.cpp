@@ -10,7 +10,7 @@ namespace nexa::verify::judge {
 
 TextEvidence::TextEvidence(const Context& context, std::span<const SplitText> texts,
                            std::uint64_t file)
-    : context_(context), texts_(texts), file_(file) {
+    : context_(context), texts_(texts), file_(file), contradicted_(texts.size()) {
   const SplitText& first = texts_[reference];
   std::uint64_t header = 0;
   for (std::size_t line = 0; line < first.lines.size(); ++line) {
@@ -47,8 +47,7 @@ void TextEvidence::compare_counts(std::size_t run, const Partners& partners) {
   std::unordered_map<std::uint64_t, std::pair<std::size_t, std::size_t>> counts;
   for (const std::uint64_t shape : texts_[reference].shapes) ++counts[shape].first;
   for (const std::uint64_t shape : texts_[run].shapes) ++counts[shape].second;
-  std::unordered_map<std::uint64_t, std::size_t> in_subject;
-  for (const std::uint64_t shape : texts_[subject].shapes) ++in_subject[shape];
+  const auto progress = context_.is_tie_break ? progress_shapes(texts_) : std::set<std::uint64_t>();
   std::set<std::uint64_t> lost;
   for (std::size_t line = 0; line < partners.size(); ++line) {
     if (partners[line] == no_partner) lost.insert(texts_[reference].shapes[line]);
@@ -57,9 +56,7 @@ void TextEvidence::compare_counts(std::size_t run, const Partners& partners) {
   for (const auto& [shape, count] : counts) {
     // A line that is still there has only changed its shape, as from `59 s` to `1 m 2 s`.
     if (is_distortion && count.second < count.first && !lost.contains(shape)) continue;
-    // Either replica of a tie-break may have lost lines.
-    const std::size_t most = std::max(count.first, in_subject[shape]);
-    if (context_.is_tie_break && (most == 0 || count.second <= 2 * most)) continue;
+    if (context_.is_tie_break && !progress.contains(shape)) continue;
     if (count.first == count.second || varying_counts_.contains(shape)) continue;
     // A deadline may have ended a table early. Its rows are still results.
     if (!is_distortion || count.second < count.first) {
@@ -154,7 +151,12 @@ void TextEvidence::compare_progress(std::uint64_t shape) {
         (others[1].confirms(others[0], column) || others[1].confirms(own, column)))
       columns_[key(column)] = {Cause::line_count};
     if (!(has_experiments_ ? columns_ : context_.remembered).contains(key(column))) continue;
-    for (const ProgressTable& other : others) contradicted_.merge(own.lines_against(other, column));
+    for (const ProgressTable& other : others)
+      contradicted_[subject].merge(own.lines_against(other, column));
+    // Excused, these would take the reference's values and vote for them.
+    if (context_.is_tie_break && texts_.size() > witness &&
+        is_distorted(context_.runs[witness].mode))
+      contradicted_[witness].merge(others.back().lines_against(others[0], column));
   }
 }
 
@@ -184,6 +186,7 @@ LineEvidence TextEvidence::of_line(std::size_t line, const Fields& fields) const
       changed == changed_.end() ? LineEvidence(fields.size() + 1) : changed->second;
   const Lessons& known = has_experiments_ ? columns_ : context_.remembered;
   for (std::size_t field = 0; field < evidence.size() && !known.empty(); ++field) {
+    if (evidence[field].is_noise) continue;
     Lesson& lesson = evidence[field].lesson;
     for (const Lines which : {Lines::all, Lines::all_but_first, Lines::one}) {
       const auto found = known.find(key_of(line, field, which));

@@ -36,9 +36,9 @@ class TextEvidence {
   [[nodiscard]] bool is_earlier_state(std::size_t line, std::string_view text) const;
   /// Whether the shifted run has another number of lines with this shape.
   [[nodiscard]] bool has_varying_count(std::uint64_t shape) const;
-  /// For a line of the subject; see `ProgressTable`.
-  [[nodiscard]] bool is_contradicted(std::size_t line) const {
-    return contradicted_.contains(line);
+  /// For a line of the subject or of a tie-break's witness; see `ProgressTable`.
+  [[nodiscard]] bool is_contradicted(std::size_t run, std::size_t line) const {
+    return contradicted_[run].contains(line);
   }
   [[nodiscard]] bool has_timings() const { return has_timings_; }
   [[nodiscard]] bool is_remembered() const { return !has_experiments_; }
@@ -67,7 +67,7 @@ class TextEvidence {
   std::map<std::size_t, LineEvidence> changed_;
   Lessons columns_;  ///< the rounding of any line, and the counts of shapes
   std::set<std::uint64_t> varying_counts_;
-  std::set<std::size_t> contradicted_;
+  std::vector<std::set<std::size_t>> contradicted_;
   bool has_experiments_ = false;
   bool has_timings_ = false;
 };

@@ -1,9 +1,11 @@
 #include "verify/judge/text_judge.hpp"
 
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
+#include "verify/judge/progress_table.hpp"
 #include "verify/judge/varying_lines.hpp"
 
 namespace nexa::verify::judge {
@@ -17,6 +19,7 @@ class TextJudge {
   TextJudge(const Context& context, const TextRules& rules, std::span<const std::string> texts)
       : context_(context), rules_(rules) {
     for (const std::string& text : texts) texts_.emplace_back(text, context.splitter);
+    if (context.is_tie_break) progress_ = progress_shapes(texts_);
   }
 
   [[nodiscard]] TextJudgement judge(bool keeps_order) const {
@@ -25,9 +28,10 @@ class TextJudge {
     bool has_failed = false;
     bool has_shifted = false;
     for (std::size_t run = 0; run < texts_.size(); ++run) {
-      partners[run] = keeps_order || run == reference
-                          ? align_in_order(texts_[reference].shapes, texts_[run].shapes)
-                          : align_unordered(run, changed_columns(run), true);
+      partners[run] =
+          keeps_order || run == reference
+              ? align_in_order(shapes_beside(reference, run), shapes_beside(run, reference))
+              : align_unordered(run, changed_columns(run), true);
       const Mode mode = context_.runs[run].mode;
       if (context_.is_tie_break || (mode != Mode::shift && !is_distorted(mode))) continue;
       if (mode == Mode::shift && std::exchange(has_shifted, true)) {
@@ -62,6 +66,19 @@ class TextJudge {
   }
 
  private:
+  /// Lines of one shape are paired from the end, since the last progress line is a result. That is
+  /// wrong for another table that the replicas of a tie-break end at different steps.
+  [[nodiscard]] std::vector<std::uint64_t> shapes_beside(std::size_t run, std::size_t other) const {
+    const std::vector<std::uint64_t>& plain = texts_[run].shapes;
+    if (!context_.is_tie_break || run == other) return plain;
+    std::vector<std::uint64_t> shapes =
+        shapes_reached(texts_[run], texts_[other], context_.splitter);
+    for (std::size_t line = 0; line < shapes.size(); ++line) {
+      if (progress_.contains(plain[line])) shapes[line] = plain[line];
+    }
+    return shapes;
+  }
+
   template <class Visit>
   void for_each_field(std::size_t run, Visit visit) const {
     Fields fields;
@@ -104,8 +121,10 @@ class TextJudge {
   /// Pairs equal lines, then those that differ only in `ignored`, and then any of one shape.
   [[nodiscard]] Partners align_unordered(std::size_t run, const Columns& ignored,
                                          bool pairs_shapes) const {
+    const std::vector<std::uint64_t> first = shapes_beside(reference, run);
+    const std::vector<std::uint64_t> own = shapes_beside(run, reference);
     const auto keys_of = [&](std::size_t one, const Columns& without) {
-      std::vector<std::uint64_t> keys = texts_[one].shapes;
+      std::vector<std::uint64_t> keys = one == reference ? first : own;
       for_each_field(one, [&](auto line, auto column, auto value) {
         if (!without.contains(column)) keys[line] = hash_number(keys[line], value);
       });
@@ -114,13 +133,14 @@ class TextJudge {
     Partners partners(texts_[reference].lines.size(), no_partner);
     for (const Columns& without : {Columns(), ignored})
       align_by_key(keys_of(reference, without), keys_of(run, without), partners);
-    if (pairs_shapes) align_by_key(texts_[reference].shapes, texts_[run].shapes, partners);
+    if (pairs_shapes) align_by_key(first, own, partners);
     return partners;
   }
 
   const Context& context_;
   const TextRules& rules_;
   std::vector<SplitText> texts_;
+  std::set<std::uint64_t> progress_;
 };
 
 }  // namespace

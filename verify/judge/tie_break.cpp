@@ -1,6 +1,7 @@
 #include "verify/judge/tie_break.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
 
 namespace nexa::verify::judge {
@@ -16,6 +17,15 @@ Change from_subject(const TieBreak::Line& line, Change change) {
     if (overlap(own, change)) return {change.at, own.to, change.to};
   }
   return change;
+}
+
+/// Whether the subject is beyond the limit of rounding, but not far beyond the witness's change.
+/// The witness is then no closer to the reference than noise would often bring it.
+bool is_noise(const TieBreak::Line& line, const Change& change) {
+  return std::ranges::any_of(line.of_subject, [&](const Change& own) {
+    return overlap(own, change) && !is_rounding(own) &&
+           relative_size(own) <= std::pow(10.0, unseen_rounding_exponent) * relative_size(change);
+  });
 }
 
 int direction_of(const Change& change) {
@@ -83,6 +93,10 @@ LineEvidence TieBreak::evidence_of(const Line& line) const {
   for (const Change& change : third_versions(line)) {
     Lesson& lesson = evidence[change.at].lesson;
     if (lesson.cause == Cause::none && is_identifier(line, change)) lesson = {Cause::varies};
+    if (lesson.cause == Cause::rounding && is_noise(line, change)) {
+      lesson = {};
+      evidence[change.at].is_noise = true;
+    }
   }
   for (const Change& change : line.of_witness) {
     evidence[change.at].is_undisputed =

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 
@@ -20,6 +21,25 @@ std::string outline_of(std::string line) {
   return line;
 }
 
+void append(LineVersions& to, const LineVersions& lines) {
+  for (std::size_t run = 0; run < to.size(); ++run)
+    to[run].insert(to[run].end(), lines[run].begin(), lines[run].end());
+}
+
+LineVersions row_of(const LineVersions& versions, std::size_t row) {
+  return {{{versions[0][row]}, {versions[1][row]}, {versions[2][row]}}};
+}
+
+/// The replica that has some of the lines, but fewer than the other two runs agree on.
+std::optional<std::size_t> replica_with_fewer(const LineVersions& versions) {
+  for (const auto& [one, other] : {std::pair(subject, reference), std::pair(reference, subject)}) {
+    if (!versions[one].empty() && versions[one].size() < versions[other].size() &&
+        versions[other].size() == versions[witness].size())
+      return one;
+  }
+  return std::nullopt;
+}
+
 class VaryingLines {
  public:
   VaryingLines(const Context& context, const UserTolerance& tolerance, std::span<ExcusedText> texts)
@@ -32,6 +52,7 @@ class VaryingLines {
     for (const LineVersions& versions : corresponding_lines()) {
       const bool is_only_in_witness = versions[subject].empty() && versions[reference].empty();
       if (versions[witness].empty() || (!is_only_in_witness && has_majority(versions))) continue;
+      if (is_contradicted(versions)) continue;
       if (!is_only_in_witness) list(versions);
       for (std::size_t run = 0; run < lines_.size(); ++run) {
         for (const std::size_t line : versions[run]) lines_[run][line] = {};
@@ -58,13 +79,22 @@ class VaryingLines {
          .text = std::string(text.substr(0, std::min(text.find_first_of("\r\n"), longest_text)))});
   }
 
+  /// Two runs repeat such progress lines, so they are not random.
+  [[nodiscard]] bool is_contradicted(const LineVersions& versions) const {
+    return std::ranges::any_of(versions[subject], [&](std::size_t line) {
+      return texts_[subject].contradicted_lines.contains(lines_[subject][line]);
+    });
+  }
+
   [[nodiscard]] bool are_alike(const LineVersions& versions, std::size_t a, std::size_t b,
                                double spread) const {
+    // The replicas' own difference is no rounding if the witness has a third value for each line.
+    const bool allows_rounding = b == witness || versions[witness].size() != versions[a].size();
     const auto is_close = [&](std::string_view one, std::string_view other) {
       const Fields from = context_.splitter.split(one);
       const Fields to = context_.splitter.split(other);
       return std::ranges::all_of(changes_between(from, to), [&](const Change& change) {
-        return is_rounding(change) || relative_size(change) < spread ||
+        return (allows_rounding && is_rounding(change)) || relative_size(change) < spread ||
                is_tolerated(change, tolerance_);
       });
     };
@@ -85,6 +115,27 @@ class VaryingLines {
     };
     // Two runs that share six digits do not excuse a third that shares fewer than three.
     return pairs_within(0) != 0 || (pairs_within(1e-6) == 1 && pairs_within(1e-3) == 1);
+  }
+
+  /// The rows with three versions, if the witness sides with one replica in most of the first
+  /// `rows`, and no other two runs agree against the third. Chance would favour no pair of runs.
+  [[nodiscard]] std::optional<LineVersions> unrepeated_rows(const LineVersions& versions,
+                                                            std::size_t rows) const {
+    LineVersions unrepeated;
+    std::array<std::size_t, 2> votes{};
+    for (std::size_t i = 0; i < rows; ++i) {
+      const LineVersions row = row_of(versions, i);
+      const bool repeats_subject = are_alike(row, subject, witness, 0);
+      if (repeats_subject != are_alike(row, reference, witness, 0)) {
+        ++votes[repeats_subject ? subject : reference];
+      } else if (!repeats_subject) {
+        if (are_alike(row, subject, reference, 0)) return std::nullopt;
+        append(unrepeated, row);
+      }
+    }
+    if (std::ranges::min(votes) != 0 || std::ranges::max(votes) <= unrepeated[witness].size())
+      return std::nullopt;
+    return unrepeated;
   }
 
   /// A number with two versions, on a line that the witness lacks, as after a deadline.
@@ -126,19 +177,25 @@ class VaryingLines {
     }
   }
 
-  /// By outline, without the lines that all texts have.
+  /// By outline, without the lines that all texts have, and without rows that one replica has lost.
   [[nodiscard]] std::map<std::string, LineVersions> uncommon_lines() const {
     std::map<std::string, LineVersions> outlines;
     for (std::size_t run = 0; run < lines_.size(); ++run) {
       for (std::size_t line = 0; line < lines_[run].size(); ++line)
         outlines[outline_of(std::string(lines_[run][line]))][run].push_back(line);
     }
-    for (auto& [outline, versions] : outlines) drop_common(versions);
+    for (auto& [outline, versions] : outlines) {
+      const auto shorter = replica_with_fewer(versions);
+      drop_common(versions);
+      // It has lost the end of a table, so those rows stay compared.
+      if (shorter && versions[*shorter].empty()) versions = {};
+    }
     return outlines;
   }
 
   /// A few lines of one outline correspond by their order. Many are judged together, since some of
-  /// them are equal by chance. So are those that no other text has, such as random names.
+  /// them are equal by chance, unless the witness repeats a replica. So are those that no other
+  /// text has, such as random names.
   [[nodiscard]] std::vector<LineVersions> corresponding_lines() const {
     constexpr std::size_t most_aligned = 4;
     std::vector<LineVersions> groups(1);
@@ -147,13 +204,11 @@ class VaryingLines {
           std::minmax({versions[0].size(), versions[1].size(), versions[2].size()});
       const auto absent = std::ranges::count(versions, std::vector<std::size_t>());
       if (absent == 2 || (absent == 1 && !has_majority(versions) && !is_disputed(versions))) {
-        for (std::size_t run = 0; run < versions.size(); ++run)
-          groups[0][run].insert(groups[0][run].end(), versions[run].begin(), versions[run].end());
-      } else if (fewest != most || most > most_aligned) {
-        groups.push_back(std::move(versions));
-      } else {
-        for (std::size_t i = 0; i < most; ++i)
-          groups.push_back({{{versions[0][i]}, {versions[1][i]}, {versions[2][i]}}});
+        append(groups[0], versions);
+      } else if (fewest == most && most <= most_aligned) {
+        for (std::size_t i = 0; i < most; ++i) groups.push_back(row_of(versions, i));
+      } else if (!has_majority(versions)) {
+        groups.push_back(unrepeated_rows(versions, fewest).value_or(std::move(versions)));
       }
     }
     return groups;

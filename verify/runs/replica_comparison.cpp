@@ -176,12 +176,19 @@ core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replic
   auto found = judge_in_order(replicas, rules);
   if (!found || replicas.size() <= judge::witness) return found;
   found->supported = {witness_agrees(*found, subject), witness_agrees(*found, judge::reference)};
-  if (found->difference.empty() || !found->supported[judge::reference]) return found;
-  // An excuse gives the witness the value of whichever is the reference. That is no vote.
+  const bool follows_reference = found->supported[judge::reference];
+  if (found->difference.empty() || !found->has_evidence ||
+      (found->supported[subject] && !follows_reference))
+    return found;
+  // An excuse gives the witness the value of whichever is the reference. That is a vote only if it
+  // does so for just one of the replicas.
   const auto swapped = judge_in_order(
       std::array{replicas[judge::reference], replicas[subject], replicas[judge::witness]}, rules);
   if (!swapped) return swapped.error();
-  found->supported[judge::reference] = !witness_agrees(*swapped, judge::reference);
+  const bool follows_subject = witness_agrees(*swapped, judge::reference);
+  found->supported[judge::reference] = follows_reference && !follows_subject;
+  if (follows_subject && !follows_reference && !swapped->difference.empty())
+    found->supported[subject] = true;
   return found;
 }
 

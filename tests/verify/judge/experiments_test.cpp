@@ -203,6 +203,33 @@ TEST_F(Experiments, ExcuseNoDoubtfulNumberThatTheSecondShiftedRunLacks) {
   }
 }
 
+TEST_F(Experiments, AllowNoMoreRoundingBecauseOneNumberOmitsATrailingZero) {
+  // IQ-TREE prints the machine's uptime so.
+  for (const std::string values : {"19293.1105 19293.01057", "19293.01057 19293.1105"}) {
+    EXPECT_EQ(LocalCheck().verify("seq 5 > r; " + in_turn(values + " 19296.42609") + " > log"),
+              "confirmed");
+  }
+  // With ten digits, a change of 4e-9 in the shifted replica is no rounding.
+  for (const std::string first : {"19293.11050", "19293.1105"}) {
+    lab_.rules.remembered.clear();
+    expect("race", in_turn("19293.11157 " + first + " 19293.11057 19293.11052 19293.11059"));
+  }
+}
+
+TEST_F(Experiments, TakeNoCloseValuesForRoundingThatTheTieBreakChangesByMore) {
+  const auto verify = [](const std::string& values) {
+    return LocalCheck().verify("seq 5 > r; " + in_turn(values) + " > log");
+  };
+  EXPECT_EQ(verify("19973.3861 19973.571 19976.52564"), "confirmed");
+  EXPECT_EQ(verify("19976.5256 19973.571 19973.571"), "outvoted");
+}
+
+TEST_F(Experiments, CompareATableOfCloseValuesThatTheTieBreakEndsEarly) {
+  EXPECT_EQ(lab_.verify(pick + "seq 5 > r; [ $SLURMD_NODENAME = node2 ] && rows=3 || rows=20\n"
+                               "seq -f \"step %g $(pick 0.1234561 0.1234567)\" $rows > log"),
+            "failed");
+}
+
 TEST_F(Experiments, ExcuseASpeedThatTwoShiftedRunsRoundAlike) {
   const std::string script = in_turn("9102.57 8313.61 8314.92 2210.33 8314.92");
   expect("confirmed", script);

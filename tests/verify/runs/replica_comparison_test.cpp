@@ -37,6 +37,13 @@ class TieBreak : public ::testing::Test {
     return outcome({{"", logs}, {"r", Texts(logs.size(), "42\n")}});
   }
 
+  /// Whom the third run supports if `wrong` is the first replica, and if it is the second.
+  std::string in_both_orders(const std::string& wrong, const std::string& right,
+                             const std::string& third) {
+    const std::string first = beside_a_file({wrong, right, third});
+    return first + ' ' + beside_a_file({right, wrong, third});
+  }
+
   base::testing::Scratch scratch_;
   int directories_ = 0;
   std::vector<int> starts_{0, 0, 0};
@@ -72,10 +79,117 @@ TEST_F(TieBreak, SuchLinesDoNotHideAWrongResult) {
 TEST_F(TieBreak, RoundingDoesNotHideAWrongResult) {
   const std::string third = "-5.250000000000003\n";
   EXPECT_EQ(beside_a_file({"-5.250000000000001\n", "-5.250000000000002\n", third}), "agree");
-  EXPECT_EQ(beside_a_file({"-5.350000000000001\n", "-5.250000000000002\n", third}), "second");
-  EXPECT_NE(beside_a_file({"-5.250000000000001\n", "-9.250000000000002\n", third}), "agree");
+  EXPECT_EQ(in_both_orders("-5.350000000000001\n", "-5.250000000000002\n", third), "second first");
+  EXPECT_EQ(in_both_orders("-9.250000000000002\n", "-5.250000000000001\n", third), "second first");
   rules_.outputs[0].comparator = "absrel:rtol=1e-2";
   EXPECT_EQ(beside_a_file({"1.001\n", "3.002\n", "1.003\n"}), "first");
+}
+
+TEST_F(TieBreak, OutvotesNoReplicaThatIsWithinItsOwnNoise) {
+  EXPECT_EQ(in_both_orders("19976.5256\n", "19973.571\n", "19973.3861\n"), "none none");
+  EXPECT_EQ(in_both_orders("0.731215\n", "0.731201\n", "0.731199\n"), "none none");
+  EXPECT_EQ(in_both_orders("0.791215\n", "0.731201\n", "0.731199\n"), "second first");
+  EXPECT_EQ(in_both_orders("0.731205\n", "0.731201\n", "0.731199\n"), "agree agree");
+  EXPECT_EQ(in_both_orders("e 0.512301\ne 0.731215\n", "e 0.512302\ne 0.731201\n",
+                           "e 0.512303\ne 0.731199\n"),
+            "none none");
+}
+
+/// The line `step N VALUE` for each number from `first` to `last`.
+std::string steps(const std::string& value, int last, int first = 1) {
+  std::string text;
+  for (int step = first; step <= last; ++step)
+    text += "step " + std::to_string(step) + ' ' + value + '\n';
+  return text;
+}
+
+TEST_F(TieBreak, ThatEndsATableEarlyExcusesNoneOfItsRows) {
+  const std::string right = "0.1234561";
+  for (const int rows : {20, 18, 22}) {
+    const std::string wrong = steps("0.1934567", rows);
+    EXPECT_EQ(in_both_orders(wrong, steps(right, 20), steps(right, 3)), "none none");
+    EXPECT_EQ(in_both_orders(wrong, steps(right, 20), steps(right, 2) + "step 3 0.1201234\n"),
+              "none none");
+  }
+}
+
+/// Lines of `steps` up to `last`, whose value is `offset` more than their number.
+std::string rising_steps(int offset, int last, int stride = 1) {
+  std::string text;
+  for (int step = stride; step <= last; step += stride)
+    text += steps(std::to_string(offset + step), step, step);
+  return text;
+}
+
+TEST_F(TieBreak, ThatContinuesATableExcusesNoneOfItsRows) {
+  const std::string wrong = rising_steps(50, 6);
+  const std::string right = rising_steps(10, 6);
+  for (const int rows : {7, 9, 12})
+    EXPECT_EQ(in_both_orders(wrong, right, rising_steps(10, rows)), "none none") << rows;
+  // More than twice as many are progress lines, whose number does not count.
+  EXPECT_EQ(in_both_orders(wrong, right, rising_steps(10, 30)), "second first");
+}
+
+TEST_F(TieBreak, ThatPrintsProgressMoreOftenExcusesNoWrongValues) {
+  const std::string right = rising_steps(10, 30, 5);
+  const std::string third = rising_steps(10, 30);
+  EXPECT_EQ(in_both_orders(rising_steps(50, 30, 5), right, third), "second first");
+  EXPECT_EQ(in_both_orders(rising_steps(10, 30, 6), right, third), "agree agree");
+}
+
+TEST_F(TieBreak, PairsTheStepsOfReplicasThatEndATableDifferently) {
+  const auto timed = [](const std::string& seconds, int rows, int wrong_step = 0) {
+    std::string text;
+    for (int step = 1; step <= rows; ++step) {
+      const int value = 1000 + step + (step == wrong_step ? 70 : 0);
+      text += steps(std::to_string(value) + ".125 in " + seconds + " s", step, step);
+    }
+    return text;
+  };
+  const std::string right = timed("1.13", 6);
+  EXPECT_EQ(in_both_orders(timed("1.02", 5, 3), right, timed("5.27", 30)), "second first");
+  EXPECT_EQ(in_both_orders(timed("1.02", 7, 3), right, timed("5.27", 8)), "none none");
+  EXPECT_EQ(in_both_orders(timed("1.02", 7), right, timed("5.27", 8)), "agree agree");
+  // The other two runs have the row that this replica has lost.
+  EXPECT_EQ(in_both_orders(timed("1.02", 5), right, timed("5.27", 6)), "none none");
+}
+
+TEST_F(TieBreak, ComparesTheLastOfNumberedProgressLines) {
+  const auto progress = [](int offset, int rows, const std::string& result) {
+    return rising_steps(offset, rows - 1) + steps(result, rows, rows);
+  };
+  const std::string right = progress(2000, 6, "5250");
+  const std::string third = progress(3000, 20, "5250");
+  EXPECT_EQ(in_both_orders(progress(1000, 5, "9990"), right, third), "second first");
+  EXPECT_EQ(outcome({{"r", {progress(1000, 5, "5250"), right, third}}}), "agree");
+}
+
+TEST_F(TieBreak, AcceptsNumberedLinesThatATimerPrints) {
+  for (const int rows : {7, 9, 12, 30}) {
+    EXPECT_EQ(in_both_orders(steps("waiting", 5), steps("waiting", 6), steps("waiting", rows)),
+              "agree agree")
+        << rows;
+  }
+}
+
+TEST_F(TieBreak, ARandomRowDoesNotHideAWrongTable) {
+  const std::string wrong = steps("0.1934567", 9) + "step 10 0.7712345\n";
+  const std::string right = steps("0.1234561", 9) + "step 10 0.8856789\n";
+  const std::string third = steps("0.1234561", 9) + "step 10 0.6690123\n";
+  EXPECT_EQ(in_both_orders(wrong, right, third), "second first");
+  ASSERT_EQ(found_.parts.at(0).excuses.size(), 1U);
+  EXPECT_EQ(found_.parts[0].excuses[0].line, 10U);
+  EXPECT_EQ(found_.parts[0].excuses[0].count, 1U);
+}
+
+TEST_F(TieBreak, ListsARandomTableWhoseRowsAgreeByChance) {
+  const std::string first = steps("0.71", 9);
+  const std::string second = steps("0.72", 9);
+  // With few of one replica's rows, and with rows of both.
+  for (const std::string& third :
+       {steps("0.71", 2) + steps("0.73", 9, 3), steps("0.71", 6) + steps("0.72", 9, 7),
+        steps("0.73", 4), steps("0.73", 12)})
+    EXPECT_EQ(in_both_orders(first, second, third), "agree agree") << third;
 }
 
 TEST_F(TieBreak, AJobNeedsAnotherResult) {
@@ -142,6 +256,10 @@ TEST_F(TieBreak, VotesForNoValueThatOnlyAnExcuseGivesIt) {
       "at 2 e 8\nat 3 e 7\nat 4 e 863\nat 5 e 5\nat 6 e 4\nat 7 e 3\nat 9 e 17\n";
   EXPECT_EQ(outcome({{"r", {right, wrong, many}}, {"s", Texts(3, "42\n")}}), "none");
   EXPECT_EQ(outcome({{"r", {wrong, right, many}}, {"s", Texts(3, "42\n")}}), "none");
+  // With its own value for the disputed step, it has a vote.
+  const std::string all = "at 1 e 893\n" + many;
+  EXPECT_EQ(outcome({{"r", {right, wrong, all}}, {"s", Texts(3, "42\n")}}), "first");
+  EXPECT_EQ(outcome({{"r", {wrong, right, all}}, {"s", Texts(3, "42\n")}}), "second");
 }
 
 TEST_F(TieBreak, ThatMeetsADeadlineExcusesNoResultAfterIt) {
