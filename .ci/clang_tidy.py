@@ -61,8 +61,8 @@ def check(name: str, paths: dict[str, str], flags: list[str]) -> bool:
                     encoding="utf-8")
     only = json.dumps([{"name": f"{ROOT}/{path}"} for path in paths])
     done = subprocess.run(
-        ["clang-tidy", "--quiet", "--checks=-bugprone-suspicious-include", "--header-filter=.*",
-         f"--line-filter={only}", str(unit), "--", *flags],
+        ["clang-tidy-22", "--quiet", "--checks=-bugprone-suspicious-include",
+         "--header-filter=.*", f"--line-filter={only}", str(unit), "--", *flags],
         capture_output=True, text=True, check=False)
     print(f"clang-tidy: {name}, {len(paths)} files\n{done.stdout}", end="", flush=True)
     if done.returncode != 0 and not done.stdout:

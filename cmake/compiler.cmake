@@ -4,17 +4,31 @@ if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, RelWithDebInfo or Debug" FORCE)
 endif()
 
-if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-    OR (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
-  message(FATAL_ERROR "nexapod needs g++ 12 or clang 14, found ${CMAKE_CXX_COMPILER_VERSION}")
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    OR (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "nexapod needs g++ 16 or clang 22, but ${CMAKE_CXX_COMPILER} is "
+    "${CMAKE_CXX_COMPILER_VERSION}. docs/admin/install.md says how to get g++ 16. Delete "
+    "${CMAKE_BINARY_DIR} after you have changed the compiler.")
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # no source imports one, and ccache cannot cache the scan
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 # Adds the target all_verify_interface_header_sets: each header compiles on its own.
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ${NEXA_DEVELOPER_MODE})
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # By itself clang takes the standard library of the distribution's GCC, which may be older than
+  # the g++ on the PATH.
+  find_program(NEXA_GXX NAMES g++-16 g++ REQUIRED)
+  execute_process(COMMAND "${NEXA_GXX}" -print-libgcc-file-name OUTPUT_VARIABLE libgcc
+    OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  file(REAL_PATH "${libgcc}" libgcc)
+  cmake_path(GET libgcc PARENT_PATH gcc_directory)
+  string(APPEND CMAKE_CXX_FLAGS " --gcc-install-dir=${gcc_directory}")
+endif()
 
 find_program(NEXA_CCACHE ccache)
 if(NEXA_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -35,10 +49,8 @@ target_compile_options(nexa_compiler INTERFACE -ffp-contract=off)
 target_compile_options(nexa_compiler INTERFACE -Wall -Wextra -Wpedantic -Wconversion -Wshadow
   -Wold-style-cast $<$<BOOL:${NEXA_DEVELOPER_MODE}>:-Werror>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # These come from the optimiser, depend on what it inlines, and are often wrong in g++ 12 about
-  # std::string and std::fill_n. -Wrestrict is wrong about every `"a" + std::string` (GCC bug
-  # 105651). Developers see the others, but not as errors.
-  target_compile_options(nexa_compiler INTERFACE -Wno-restrict)
+  # These come from the optimiser, depend on what it inlines, and are often wrong about the
+  # standard containers. Developers see them, but not as errors.
   foreach(warning array-bounds stringop-overflow stringop-overread maybe-uninitialized)
     target_compile_options(nexa_compiler INTERFACE
       -Wno-$<$<BOOL:${NEXA_DEVELOPER_MODE}>:error=>${warning})
@@ -75,7 +87,7 @@ set_property(GLOBAL APPEND PROPERTY JOB_POOLS compilers=${compilers})
 set(CMAKE_JOB_POOL_COMPILE compilers)
 
 if(NEXA_DEVELOPER_MODE)
-  find_program(NEXA_LLD ld.lld)
+  find_program(NEXA_LLD NAMES ld.lld-22 ld.lld)
   if(NEXA_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     target_link_options(nexa_compiler INTERFACE -fuse-ld=lld)
   endif()
@@ -107,14 +119,6 @@ if(NEXA_SANITIZE_ADDRESS)
   # Such a program has 800,000 addresses that would be adjusted at each start.
   target_link_options(nexa_compiler INTERFACE
     $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
-  # Up to g++ 13 and clang 16, LeakSanitizer sometimes misreads the thread-local storage of a
-  # library that was loaded with dlopen, and crashes at exit (google/sanitizers#1322).
-  set(defaults "${PROJECT_BINARY_DIR}/generated/sanitizer_defaults.cpp")
-  file(CONFIGURE OUTPUT "${defaults}" CONTENT
-    "extern \"C\" const char* __asan_default_options() { return \"intercept_tls_get_addr=0\"; }\n")
-  add_library(nexa_sanitizer_defaults OBJECT "${defaults}")
-  target_sources(nexa_compiler INTERFACE
-    $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:$<TARGET_OBJECTS:nexa_sanitizer_defaults>>)
   # For what the tests run, not for the tests: instrumented code that is not optimised at all
   # takes three times as long.
   set(NEXA_TESTED_CODE_OPTIONS -O1)
@@ -146,9 +150,5 @@ if(NEXA_LINK_TIME_OPTIMIZATION)
   check_ipo_supported(RESULT NEXA_IPO_SUPPORTED LANGUAGES CXX)
   if(NEXA_IPO_SUPPORTED)  # see nexa_module
     target_link_options(nexa_compiler INTERFACE ${CMAKE_CXX_COMPILE_OPTIONS_IPO})
-  endif()
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # The same mistakes of g++ 12 about std::string, pages of them while it links.
-    target_link_options(nexa_compiler INTERFACE -Wno-stringop-overflow)
   endif()
 endif()

@@ -32,9 +32,6 @@ macro(nexa_pkg_config name version debian_package)
   add_library(nexa::${name} ALIAS PkgConfig::NEXA_${name})
 endmacro()
 
-if(POLICY CMP0167)  # Boost's own CMake package
-  cmake_policy(SET CMP0167 NEW)
-endif()
 find_package(Threads REQUIRED)
 find_package(PkgConfig QUIET)
 if(NOT PKG_CONFIG_FOUND)
@@ -53,9 +50,6 @@ nexa_find(fmt 8.1 fmt::fmt libfmt-dev)
 nexa_find(spdlog 1.9.2 spdlog::spdlog libspdlog-dev)
 nexa_find(CLI11 2.1 CLI11::CLI11 libcli11-dev)
 nexa_find(Eigen3 3.4 Eigen3::Eigen libeigen3-dev)
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 OLD)  # conda-forge's Boost headers come without a CMake package
-endif()
 nexa_find(Boost 1.74 Boost::headers libboost-dev)
 nexa_find(ZLIB 1.2.11 ZLIB::ZLIB zlib1g-dev)
 nexa_pkg_config(lzma 5.2 liblzma-dev liblzma)
@@ -81,7 +75,7 @@ nexa_pkg_config(libarchive 3.3 libarchive-dev libarchive)
 add_library(nexa_archive_headers INTERFACE)
 target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchive_INCLUDE_DIRS})
 # For the history of nexad.
-nexa_find(SQLite3 3.34 SQLite::SQLite3 libsqlite3-dev)
+nexa_find(SQLite3 3.34 SQLite3::SQLite3 libsqlite3-dev)
 # Its headers only: the library is loaded for `nexad --database` (base/sql/postgresql.cpp).
 nexa_pkg_config(libpq 12 libpq-dev libpq)
 add_library(nexa_libpq_headers INTERFACE)

@@ -26,7 +26,14 @@ function(nexa_install_output target arguments name destination component)
     COMPONENT ${component})
 endfunction()
 
-install(TARGETS nexa RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT client)
+# nexa_install_program(TARGET COMPONENT)
+function(nexa_install_program target component)
+  nexa_link_cxx_runtime(${target} "${CMAKE_INSTALL_BINDIR}")
+  install(TARGETS ${target} RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT ${component})
+endfunction()
+
+nexa_install_program(nexa client)
+install(FILES ${NEXA_CXX_RUNTIME} DESTINATION lib/nexapod/runtime COMPONENT client)
 install(DIRECTORY configs examples DESTINATION "${nexa_share}" COMPONENT client)
 install(DIRECTORY schemas DESTINATION "${nexa_share}" COMPONENT client
   FILES_MATCHING PATTERN "*.json")
@@ -47,7 +54,7 @@ if(TARGET nexa_mpi)
   install(TARGETS nexa_mpi LIBRARY DESTINATION lib/nexapod COMPONENT mpi)
 endif()
 
-install(TARGETS nexad RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT node)
+nexa_install_program(nexad node)
 nexa_install_output(nexad --manual nexad.8 "${CMAKE_INSTALL_MANDIR}/man8" node)
 nexa_install_configured(packaging/systemd/nexad-delivery.service.in lib/systemd/system node)
 nexa_install_configured(packaging/apparmor/nexapod.in "${nexa_share}/apparmor" node)
@@ -60,7 +67,7 @@ install(FILES packaging/systemd/nexapod.sysusers DESTINATION lib/sysusers.d RENA
   COMPONENT daemon)
 
 if(TARGET nexa-slurm)
-  install(TARGETS nexa-slurm RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT slurm)
+  nexa_install_program(nexa-slurm slurm)
   get_target_property(plugins nexa-slurm NEXA_PLUGINS)
   install(TARGETS ${plugins} LIBRARY DESTINATION lib/nexapod/slurm COMPONENT slurm)
   install(FILES plugins/slurm/COPYING DESTINATION "${CMAKE_INSTALL_DOCDIR}"

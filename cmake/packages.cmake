@@ -31,6 +31,11 @@ set(CPACK_RPM_PACKAGE_LICENSE Apache-2.0)
 set(CPACK_RPM_SLURM_PACKAGE_LICENSE GPL-3.0-or-later)
 set(CPACK_RPM_SPEC_MORE_DEFINE "%define _build_id_links none
 %global __requires_exclude select_cons_tres")
+if(NEXA_CXX_RUNTIME)  # the copies are private, and the distribution's may be too old
+  string(APPEND CPACK_RPM_SPEC_MORE_DEFINE "|libstdc[+][+]|libgcc_s
+%global __provides_exclude_from ^/usr/lib/nexapod/runtime/")
+  set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${NEXA_CXX_RUNTIME_DIR}")
+endif()
 set(CPACK_RPM_EXCLUDE_FROM_AUTO_FILELIST_ADDITION /usr/lib/systemd /usr/lib/systemd/system
   /usr/lib/systemd/user
   /usr/lib/sysusers.d /usr/share/man /usr/share/man/man1 /usr/share/man/man5 /usr/share/man/man8

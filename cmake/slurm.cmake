@@ -15,10 +15,10 @@ set(NEXA_SLURM_SOURCE_DIR "${PROJECT_SOURCE_DIR}/build/slurm-src" CACHE PATH
 
 # By default, the Slurm whose commands are in PATH.
 find_program(NEXA_SLURM_SINFO sinfo)
-file(REAL_PATH "${NEXA_SLURM_SINFO}" sinfo)
-get_filename_component(prefix_of_sinfo "${sinfo}/../.." ABSOLUTE)
-if(NOT NEXA_SLURM_SINFO)
-  set(prefix_of_sinfo "")
+set(prefix_of_sinfo "")
+if(EXISTS "${NEXA_SLURM_SINFO}")
+  file(REAL_PATH "${NEXA_SLURM_SINFO}" sinfo)
+  get_filename_component(prefix_of_sinfo "${sinfo}/../.." ABSOLUTE)
 endif()
 set(NEXA_SLURM_PREFIX "${prefix_of_sinfo}" CACHE PATH "Where Slurm is installed")
 set(slurm_libraries "${NEXA_SLURM_PREFIX}/lib64" "${NEXA_SLURM_PREFIX}/lib")

@@ -48,8 +48,8 @@ inline Error make_error(ErrorCode code, std::string message, std::string hint = 
           .where = std::move(where)};
 }
 
-/// A value or an `Error`, with the member names of `std::expected`, which g++ 12 offers only in
-/// C++23.
+/// A value or an `Error`, with the member names of `std::expected`. It cannot be one, because sites
+/// build the SPANK plugin as C++20 (plugins/slurm/standalone.mk).
 template <class T>
 class [[nodiscard]] Result {
  public:

@@ -4,8 +4,8 @@
 # usage: packaging/debian-root.sh [--fresh] SUITE COMMAND...
 #
 # Needs root. The first call installs the system into the user's cache directory, from the mirror
-# that this machine uses. With --fresh, the command runs in a copy of a minimal system, which is
-# deleted afterwards.
+# that this machine uses, and the compiler and CMake of packaging/toolchain.sh. With --fresh, the
+# command runs in a copy of a minimal system without these two, which is deleted afterwards.
 set -euo pipefail
 
 sources=$(cd "$(dirname "$0")/.." && pwd)
@@ -30,8 +30,13 @@ install_system() {
 # pivot_root, because bubblewrap cannot create a user namespace in a chroot.
 enter() {
   mount --bind "$system" "$system"
-  mkdir -p "$system$sources" "$system/.host"
-  for directory in /proc /sys /dev "$sources"; do
+  local shared=(/proc /sys /dev "$sources")
+  if [[ $system != "$cache"/copy.* ]]; then
+    shared+=("$cache/toolchain")
+  fi
+  mkdir -p "$system/.host"
+  for directory in "${shared[@]}"; do
+    mkdir -p "$system$directory"
     mount --rbind "$directory" "$system$directory"
   done
   cp /etc/resolv.conf /etc/hosts "$system/etc"
@@ -46,7 +51,11 @@ enter() {
   pivot_root . .host
   umount --lazy /.host
   cd "$sources"
-  exec env PATH=/usr/sbin:/usr/bin LANG=C.UTF-8 "$@"
+  export PATH=/usr/sbin:/usr/bin LANG=C.UTF-8
+  if [[ -e $cache/toolchain ]]; then
+    export PATH=$cache/toolchain/bin:$PATH CXX=g++-16
+  fi
+  exec "$@"
 }
 
 if [[ ${1:-} == --inside ]]; then
@@ -69,5 +78,7 @@ if [[ -n $variant ]]; then
   trap 'rm -rf --one-file-system "$copy"' EXIT
   cp -a "$system/." "$copy"
   system=$copy
+elif [[ ! -e $cache/toolchain/bin/cmake ]]; then
+  "$sources/packaging/toolchain.sh" "$cache/toolchain" >/dev/null
 fi
 unshare --mount --propagation private "$0" --inside "$system" "${@:2}"

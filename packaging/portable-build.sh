@@ -15,12 +15,12 @@ mkdir -p "$1"
 build=$(realpath "$1")
 tools=$build/tools
 
-readonly libraries=('hdf5=1.14.*=nompi*' 'spdlog>=1.16' cli11 eigen fmt libarchive libboost-headers
+readonly libraries=('hdf5=2.*=nompi*' 'spdlog>=1.17' cli11 eigen fmt libarchive libboost-devel
   libcurl libhwloc liblzma-devel libpq libseccomp libsodium libsqlite libxml2-devel munge
   nlohmann_json openssl prometheus-cpp re2 yaml-cpp zlib zstd)
 create() {
   CONDA_OVERRIDE_GLIBC=2.28 micromamba create --yes --quiet --channel conda-forge "$@" \
-    gxx_linux-64=14 sysroot_linux-64=2.28 cmake ninja pkg-config "${libraries[@]}"
+    gxx_linux-64=16 sysroot_linux-64=2.28 cmake=4.4 ninja pkg-config "${libraries[@]}"
 }
 if [[ ! -e $build/installed ]]; then
   create --prefix "$tools"

@@ -20,8 +20,6 @@ wanted() {
 }
 
 is_installed() {
-  # Other builds of Node.js include npm, and conflict with Debian's package of it.
-  if [[ $1 == npm ]] && command -v npm >/dev/null; then return; fi
   dpkg-query --show --showformat='${db:Status-Status}\n' "$1" 2>/dev/null | grep -qx installed
 }
 

@@ -25,6 +25,7 @@ for component in client node agent daemon; do
     >/dev/null
 done
 mv "$work/opt/nexapod" "$root"
+rm -rf "$root/lib/nexapod/runtime"  # the loop below puts these with the other libraries
 licences=$root/share/doc/libraries
 mkdir "$licences"
 
@@ -66,7 +67,7 @@ plugin_sources=(plugins/slurm/{plugins/spank_nexapod,spank/*,gateway/*}.cpp
   isolation/observe/observer_process.cpp)
 mkdir "$root/src"
 # -MG: Slurm's headers need not be here.
-g++ -std=c++20 -I. -MM -MG "${plugin_sources[@]}" | grep -oE '[^ ]+\.[ch]pp' |
+"${CXX:-c++}" -std=c++20 -I. -MM -MG "${plugin_sources[@]}" | grep -oE '[^ ]+\.[ch]pp' |
   grep -v ^nlohmann/ | sort -u |
   xargs cp --parents --target-directory "$root/src" plugins/slurm/{COPYING,plugins/exports.map}
 cp plugins/slurm/standalone.mk "$root/src/Makefile"

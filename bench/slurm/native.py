@@ -128,7 +128,7 @@ class Bench:
         waits, and the queue keeps changing, so that no answer is 'unchanged'."""
         self.slurm("scontrol", "update", "PartitionName=main", "State=DOWN")
         submitter = self.folder / "submit_jobs"
-        subprocess.run(["c++", "-std=c++20", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
+        subprocess.run(["c++", "-std=c++23", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
                         "-I", SOURCES, "-o", submitter], check=True)
         subprocess.run([submitter], input="0 - exit 0\n" * jobs, text=True, check=True,
                        stdout=subprocess.DEVNULL, env={"SLURM_CONF": str(self.lab.settings)})

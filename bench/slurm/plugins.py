@@ -118,7 +118,7 @@ class Plugins:
         self.small, self.waiting, self.nodes, self.commands, self.most_nodes = (
             (100, 200, 100, 5, 200) if quick else (1000, 5000, 2000, 150, 5000))
         self.submitter = self.folder / "submit_jobs"
-        subprocess.run(["c++", "-std=c++20", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
+        subprocess.run(["c++", "-std=c++23", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
                         "-I", SOURCES, "-o", self.submitter], check=True)
 
     @contextmanager

@@ -16,7 +16,7 @@ std::size_t recent_index(std::uint64_t value) {
 }
 
 std::uint64_t as_little_endian(std::uint64_t word) {
-  return std::endian::native == std::endian::little ? word : __builtin_bswap64(word);
+  return std::endian::native == std::endian::little ? word : std::byteswap(word);
 }
 
 }  // namespace

@@ -427,10 +427,17 @@ class Cluster:
             raise ClusterError(f"{options.plugins} has no plugins: build them with 'make slurm'")
         for name in names:
             shutil.copy(Path(options.plugins) / name, self.folder / "plugins" / name)
+        copy_runtime(Path(options.plugins), self.folder / "plugins")
         if SPANK_PLUGIN in names:
             words = ["optional", self.folder / "plugins" / SPANK_PLUGIN, *options.spank]
             (self.folder / "etc/plugstack.conf").write_text(" ".join(map(str, words)) + "\n")
         return dict(PLUGIN_SETTINGS[name] for name in names if name in PLUGIN_SETTINGS)
+
+
+def copy_runtime(plugins, copies):
+    """Copies the C++ runtime, if the build has one, to where copies of its plugins look for it."""
+    if (plugins.parent / "runtime").is_dir():
+        shutil.copytree(plugins.parent / "runtime", copies.parent / "runtime", dirs_exist_ok=True)
 
 
 def send(pid, number):

@@ -78,7 +78,7 @@ class NexapodCluster(Cluster):
             place = self.programs / program.name
             shutil.copy(program, place)
             place.chmod(0o755)
-        if (self.build / "lib").is_dir():  # an unpacked tarball
+        if (self.build / "lib").is_dir():  # the C++ runtime, or the libraries of a tarball
             shutil.copytree(self.build / "lib", self.own / "lib")
 
     def write_settings(self, options, port):

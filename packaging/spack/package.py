@@ -20,13 +20,13 @@ class Nexapod(CMakePackage):
     variant("mpi", default=True, description="Run simulations and studies under mpirun")
     variant("slurm", default=False, description="Build the SPANK plugin and the gateway")
 
-    conflicts("%gcc@:11")
-    conflicts("%clang@:13")
+    conflicts("%gcc@:15")
+    conflicts("%clang@:21")
     requires("platform=linux")
 
     depends_on("c", type="build")
     depends_on("cxx", type="build")
-    for tool in ("cmake@3.25:", "pkgconfig", "boost@1.74:", "cli11@2.1:", "eigen@3.4:",
+    for tool in ("cmake@4.4:", "pkgconfig", "boost@1.74:", "cli11@2.1:", "eigen@3.4:",
                  "nlohmann-json@3.11:", "postgresql@12:+client_only"):
         depends_on(tool, type="build")
     for library in ("curl@7.61:", "fmt@8.1:", "hdf5@1.10.3:1.14", "hwloc@2.4:2", "libarchive@3.3:",

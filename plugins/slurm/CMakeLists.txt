@@ -111,6 +111,7 @@ foreach(source IN LISTS sources)
   if(name MATCHES "^sched_")
     target_sources(${plugin} PRIVATE ${controller_sources})
     target_link_libraries(${plugin} PRIVATE nexa_slurm_scheduling)
+    nexa_link_cxx_runtime(${plugin} lib/nexapod/slurm)
   endif()
   if(name MATCHES "^(sched|jobcomp)_")  # whose threads may still run when Slurm lets go of them
     target_link_options(${plugin} PRIVATE -Wl,-z,nodelete)

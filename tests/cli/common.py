@@ -20,6 +20,15 @@ TIERED = SOURCES / "configs/platforms/tiered.yaml"
 ENVIRONMENT = {**os.environ, "CI": "", "NO_COLOR": "1"}
 
 
+def copy_programs(directory):
+    """Copies nexa and nexad, and the C++ runtime that they look for beside their directory."""
+    for name in ("nexa", "nexad"):
+        shutil.copy(Path(NEXA).with_name(name), directory / name)
+    runtime = "../lib/nexapod/runtime"
+    if (Path(NEXA).parent / runtime).is_dir():
+        shutil.copytree(Path(NEXA).parent / runtime, os.path.normpath(directory / runtime))
+
+
 class CommandTest(unittest.TestCase):
     """A test with an empty folder, in which the command runs."""
 
@@ -78,11 +87,10 @@ class CommandTest(unittest.TestCase):
 
         The sources may lie in a folder that is closed to others."""
         os.chmod(self.folder, 0o755)
-        programs = self.folder / "programs-for-all"
+        programs = self.folder / "programs-for-all/bin"
         if not programs.exists():
-            programs.mkdir(mode=0o755)
-            for name in ("nexa", "nexad"):
-                shutil.copy(Path(NEXA).with_name(name), programs / name)
+            programs.mkdir(mode=0o755, parents=True)
+            copy_programs(programs)
         return programs / "nexa"
 
     def files(self):

@@ -94,7 +94,7 @@ class New(CommandTest):
             self.create(f"my_{kind}", kind)
             path = self.folder / f"policies/my_{kind}.cpp"
             done = subprocess.run(
-                ["c++", "-std=c++20", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic",
+                ["c++", "-std=c++23", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic",
                  "-Wconversion", "-Wshadow", "-Werror", "-I", common.SOURCES, path],
                 capture_output=True, text=True, check=False, env={**os.environ, "LC_ALL": "C"})
             self.assertEqual(done.returncode, 0, done.stderr)

@@ -76,8 +76,7 @@ class Systemd:
             (self.folder / name).mkdir(parents=True)
         for name, text in files.items():
             (self.folder / "etc/nexapod" / name).write_text(text)
-        for name in ("nexa", "nexad"):
-            shutil.copy(Path(common.NEXA).with_name(name), self.run / "bin")
+        common.copy_programs(self.run / "bin")
         shutil.copy(UNITS / "nexapod.sysusers", self.run / "nexapod.conf")
         (self.run / "units/default.target").write_text("[Unit]\n")
         (self.run / "log").touch()

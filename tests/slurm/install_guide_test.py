@@ -20,7 +20,7 @@ import slurm_lab
 from slurm_lab import BUILD, NOBODY, OPEN_STATES, PLUGINS, SOURCES, SanitizerReports, wait_until
 
 sys.path.append(str(SOURCES / "packaging/slurm"))
-from cluster import Cluster  # noqa: E402
+from cluster import Cluster, copy_runtime  # noqa: E402
 from nexapod_cluster import RIGHTS_OF_NEXAD, WITHOUT_RUNTIME  # noqa: E402
 
 # All else in slurm.conf says where things are, or lets six nodes share a machine.
@@ -81,6 +81,7 @@ class InstallGuideTest(unittest.TestCase):
         for program in (BUILD / "cli/nexa", BUILD / "cli/nexad", PLUGINS / "nexa-slurm"):
             shutil.copy(program, self.programs)
         shutil.copy(PLUGINS / "spank_nexapod.so", plugins)
+        copy_runtime(PLUGINS, plugins)
         start = " ".join([*WITHOUT_RUNTIME, *RIGHTS_OF_NEXAD])
         for name, script in (("clush", "cat > /dev/null"), ("systemctl", f"""
                 grep -q User=root /etc/systemd/system/nexad.service.d/slurm.conf || exit 1

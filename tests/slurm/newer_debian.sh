@@ -21,7 +21,7 @@ usermod --shell /bin/bash daemon
 sources=$PWD/build/slurm-src-$1
 packaging/slurm-sources.sh "$sources" ||
   echo "without Slurm's sources, the tests of slurmctld's plugins are skipped"
-cmake --preset test -B "build/$1" --log-level=WARNING -Wno-dev -D NEXA_SLURM=ON \
+cmake --preset test -B "build/$1" --log-level=WARNING -Wno-author -D NEXA_SLURM=ON \
   -D NEXA_DEVELOPER_MODE=ON -D NEXA_SLURM_SOURCE_DIR="$sources"
 cmake --build "build/$1" --target nexa nexad nexa_slurm
 mkdir -p build/results

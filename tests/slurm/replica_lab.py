@@ -27,7 +27,7 @@ class ReplicaTest(unittest.TestCase):
         for name in PLUGIN_NAMES:
             shutil.copy(PLUGINS / name, cls.folder)
         cls.program = cls.folder / "submit_jobs"
-        subprocess.run(["c++", "-std=c++20", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
+        subprocess.run(["c++", "-std=c++23", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
                         "-I", SOURCES, "-o", cls.program], check=True)
 
     def lab(self, **settings):

@@ -7,13 +7,17 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import time
 import unittest
 
 import slurm_lab
 from replica_lab import (log_of_controller, restart_controller, start_failing_controller,
                          stop_controller)
-from slurm_lab import NOBODY, PLUGINS, USER, SlurmLab, slurm_version, wait_until
+from slurm_lab import NOBODY, PLUGINS, SOURCES, USER, SlurmLab, slurm_version, wait_until
+
+sys.path.append(str(SOURCES / "packaging/slurm"))
+from cluster import copy_runtime  # noqa: E402
 
 PLUGIN_NAMES = ("select_cons_tres.so", "sched_nexapod.so")
 
@@ -28,6 +32,7 @@ class SchedulingLab(SlurmLab):
         plugins.mkdir()
         for name in PLUGIN_NAMES:
             shutil.copy(PLUGINS / name, plugins)
+        copy_runtime(PLUGINS, plugins)
         super().up("--plugins", plugins, "--set=SchedulerType=sched/nexapod", *options)
 
 

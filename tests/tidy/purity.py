@@ -109,7 +109,7 @@ def compiled(compiler, nm, code, options):
     with tempfile.TemporaryDirectory() as folder:
         source, target = Path(folder) / "code.cpp", Path(folder) / "code.o"
         source.write_text(code, encoding="utf-8")
-        command = [compiler, "-std=c++20", *options, "-c", str(source), "-o", str(target)]
+        command = [compiler, "-std=c++23", *options, "-c", str(source), "-o", str(target)]
         subprocess.run(command, check=True)
         return check(nm, target)
 

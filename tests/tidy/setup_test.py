@@ -65,15 +65,15 @@ def check():
     result = machine(installed=ALL, user=1000).setup("ci")
     expect(result[0] == 0 and not result[2], "all is there: no right is needed", result)
 
-    present = [name for name in ALL if name not in ("cmake", "libhdf5-dev", "libgtest-dev")]
+    present = [name for name in ALL if name not in ("ccache", "libhdf5-dev", "libgtest-dev")]
     result = machine(installed=present).setup("build")
     expect(result[0] == 0 and len(result[2]) == 2 and result[2][0].endswith(" update")
            and result[2][1].startswith("apt-get noninteractive ")
-           and result[2][1].endswith("--no-install-recommends cmake libhdf5-dev"),
+           and result[2][1].endswith("--no-install-recommends ccache libhdf5-dev"),
            "as root, two of the build section are missing", result)
 
     result = machine(installed=present).setup("test")
-    expect(result[2][-1].endswith(" cmake libhdf5-dev libgtest-dev"),
+    expect(result[2][-1].endswith(" ccache libhdf5-dev libgtest-dev"),
            "the test section includes the build section", result)
 
     result = machine().setup("test")
@@ -85,7 +85,7 @@ def check():
            and result[2][-1].startswith("apt-get noninteractive "), "with sudo", result)
 
     result = machine(installed=present, user=1000).setup("build")
-    expect(result[0] == 1 and not result[2] and "cmake libhdf5-dev" in result[1],
+    expect(result[0] == 1 and not result[2] and "ccache libhdf5-dev" in result[1],
            "neither root nor sudo: says what is missing", result)
 
     result = machine(installed=present, apt_fails=True).setup("build")
@@ -97,9 +97,9 @@ def check():
     result = machine(installed=present).setup("slurm")
     expect(result[0] == 0 and not result[2], "the slurm section stands alone", result)
 
-    present = [name for name in ALL if name not in ("cmake", "slurmd", "munge")]
+    present = [name for name in ALL if name not in ("ccache", "slurmd", "munge")]
     result = machine(installed=present).setup("ci")
-    expect(result[2][-1].endswith("-recommends cmake"), "no other includes it", result)
+    expect(result[2][-1].endswith("-recommends ccache"), "no other includes it", result)
 
     result = machine(installed=present).setup("slurm")
     expect(result[2][-1].endswith("-recommends slurmd munge"), "two of it are missing", result)

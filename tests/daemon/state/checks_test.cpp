@@ -51,8 +51,9 @@ void report(TestCluster& cluster, const CheckRecord& check, const std::string& n
 
 TEST(Checks, AWrongJobMakesItsNodeASuspectAndSurvivesReplayAndSnapshot) {
   TestCluster cluster(default_rules);
-  const CheckRecord& check = observe(cluster, job_number(12));
-  EXPECT_FALSE(cluster.tell(CheckObserved{job_number(12)}));
+  const protocol::ObservedJob observed = job_number(12);
+  const CheckRecord& check = observe(cluster, observed);
+  EXPECT_FALSE(cluster.tell(CheckObserved{observed}));
   report(cluster, check, "n2", {.has_run = true});
   report(cluster, check, "n3", {.has_run = true, .matches_first = true});
   EXPECT_TRUE(check.wanted->is_on_own_nodes);
@@ -124,7 +125,8 @@ TEST(Checks, OneUserCannotGetANodePenalized) {
   TestCluster cluster(default_rules);
   report(cluster, observe(cluster, job_number(1)), "n2", {.has_run = true, .matches_job = true});
   for (std::uint32_t number = 2; number < 200; ++number) {
-    const CheckRecord& check = observe(cluster, job_number(number));
+    const protocol::ObservedJob job = job_number(number);
+    const CheckRecord& check = observe(cluster, job);
     report(cluster, check, "n2", {.has_run = true});
     report(cluster, check, "n3", {.has_run = true, .matches_first = true});
     ASSERT_EQ(check.outcome, Outcome::wrong);
