@@ -19,7 +19,7 @@ namespace {
 using namespace nexa;
 
 template <class T>
-T must(core::Result<T> result) {
+T must(core::Result<T> result) {  // NOLINT(performance-unnecessary-value-param): moved unless void
   if (!result) {
     std::fprintf(stderr, "state_history: %s\n", result.error().message.c_str());
     std::exit(1);
@@ -62,8 +62,8 @@ int main(int argc, char** argv) {
     std::fputs("usage: state_history CLUSTER.yaml STATE JOBS SECONDS_BETWEEN_JOBS\n", stderr);
     return 2;
   }
-  const long jobs = std::atol(argv[3]);
-  const core::Duration interval = core::seconds(std::atol(argv[4]));
+  const long jobs = std::stol(argv[3]);
+  const core::Duration interval = core::seconds(std::stol(argv[4]));
   const auto epoch = std::chrono::system_clock::now().time_since_epoch();
   core::Time now{std::chrono::duration_cast<core::Duration>(epoch) - jobs * interval};
 

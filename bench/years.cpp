@@ -36,7 +36,7 @@ constexpr core::Duration turn = core::seconds(5);
 constexpr core::Duration hour = core::seconds(3600);
 
 template <class T>
-T must(core::Result<T> result) {
+T must(core::Result<T> result) {  // NOLINT(performance-unnecessary-value-param): moved unless void
   if (!result) {
     std::fprintf(stderr, "years: %s\n", result.error().message.c_str());
     std::_Exit(1);

@@ -124,7 +124,7 @@ std::vector<std::vector<core::NodeId>> DelegatedQueue::ranked_nodes(
   std::map<double, std::vector<core::NodeId>, std::greater<>> by_score;
   for (std::uint32_t id = 0; id < nodes_.size(); ++id) {
     if (!takes(core::NodeId{id}, scores, avoid)) continue;
-    by_score[scores[nodes_[id].node_class].score].push_back(core::NodeId{id});
+    by_score[scores[nodes_[id].node_class].score].emplace_back(id);
   }
   std::vector<std::vector<core::NodeId>> ranks;
   ranks.reserve(by_score.size());

@@ -166,6 +166,7 @@ PrivateDaemon::PrivateDaemon(PrivateDaemon&& other) noexcept
       process_(std::exchange(other.process_, std::nullopt)),
       status_(other.status_) {}
 
+// NOLINTNEXTLINE(bugprone-exception-escape): a branch of the JSON library that is never taken.
 PrivateDaemon::~PrivateDaemon() {
   stop();
 }

@@ -60,6 +60,7 @@ Result<const NexaRanks*> load_module() {
 std::optional<int> rank_of_environment() {
   // Of Open MPI, of others by the process management interface.
   for (const char* const name : {"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK"}) {
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the launcher wrote it.
     if (const char* const rank = std::getenv(name)) return std::atoi(rank);
   }
   return std::nullopt;

@@ -19,7 +19,7 @@ using ByTier = std::map<std::string, TierValue<Value>>;
 
 /// The caller checks the names.
 template <class Value>
-base::Codec<ByTier<Value>> by_tier(base::Codec<Value> value, const std::string& expected) {
+base::Codec<ByTier<Value>> by_tier(const base::Codec<Value>& value, const std::string& expected) {
   base::Codec<ByTier<Value>> codec;
   codec.shape.kind = base::ShapeKind::mapping;
   codec.shape.expected = expected;

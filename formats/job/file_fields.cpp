@@ -14,7 +14,7 @@ namespace {
 /// A value that is a text where only its first key matters, and a mapping otherwise.
 template <class T>
 KeyCodec<T> short_or_long(const KeyTable<T>& table, std::string T::*member,
-                          base::Codec<std::string> short_form, const std::string& expected) {
+                          const base::Codec<std::string>& short_form, const std::string& expected) {
   KeyCodec<T> codec({}, table.codec().json);
   codec.shape.kind = base::ShapeKind::one_of;
   codec.shape.expected = expected;

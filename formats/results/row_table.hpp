@@ -57,7 +57,7 @@ class RowTable : public Columns {
   /// A column of an enumeration or of `flag_type`.
   template <class Value>
   void choice(const std::string& name, const std::string& description, core::Result<Handle> type,
-              Value value) {
+              const Value& value) {
     add<std::int8_t>({name, "", description}, std::move(type), value);
   }
 
@@ -68,7 +68,7 @@ class RowTable : public Columns {
 
  private:
   template <class T, class Value>
-  void add(const ColumnText& text, core::Result<Handle> type, Value value) {
+  void add(const ColumnText& text, core::Result<Handle> type, const Value& value) {
     static_assert(std::is_integral_v<T>);
     add_column(text, sizeof(T), std::move(type));
     values_.emplace_back(

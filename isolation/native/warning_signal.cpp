@@ -21,6 +21,7 @@ std::optional<WarningSignal> parse_warning_signal(std::string text) {
     text.erase(0, colon + 1);
   }
   if (const std::size_t at = text.find('@'); at != std::string::npos) {
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): sbatch has accepted it.
     warning.before = core::seconds(std::atoi(&text[at + 1]));
     text.erase(at);
   }

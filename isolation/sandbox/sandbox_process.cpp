@@ -221,7 +221,7 @@ Result<SandboxProcess> SandboxProcess::start(const SandboxLaunch& launch) {
   if (auto done = sandbox.prepare(launch); !done) return done.error();
   const volatile pid_t parent = ::getpid();  // in memory, which vfork cannot clobber
   // A copy of the memory's page tables, as fork() makes one, takes longer than all of this.
-  // NOLINTNEXTLINE(clang-analyzer-security.insecureAPI.vfork)
+  // NOLINTNEXTLINE(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
   const pid_t process = launch.spare_tmpfs_bytes == 0 ? ::vfork() : ::fork();
   if (process == 0) sandbox.become(launch, command, pointers.data(), parent);
   if (process < 0) return base::system_error("start", command, errno);

@@ -88,7 +88,7 @@ class TarReader {
 
   /// Hands the next bytes to `use`, and passes over those that fill the last block.
   template <class Use>
-  Result<void> content(std::uint64_t size, Use use) {
+  Result<void> content(std::uint64_t size, const Use& use) {
     std::vector<char> buffer(base::chunk_bytes);
     for (std::uint64_t left = size; left > 0;) {
       const auto part = static_cast<std::size_t>(std::min<std::uint64_t>(left, buffer.size()));

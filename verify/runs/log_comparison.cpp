@@ -90,7 +90,7 @@ void align_cut_logs(std::vector<std::string>& texts, std::size_t most_bytes) {
     lines = std::min({lines, std::count(text.begin(), text.begin() + half, '\n'),
                       std::count(text.end() - half, text.end(), '\n')});
   }
-  const auto after_lines = [lines](auto at, auto end) {
+  const auto after_lines = [lines](auto at, const auto& end) {
     for (std::ptrdiff_t seen = 0; seen < lines && at != end; ++at) seen += *at == '\n' ? 1 : 0;
     return at;
   };

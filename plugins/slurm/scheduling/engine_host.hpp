@@ -148,7 +148,7 @@ class EngineHost {
   std::uint64_t next_place_ = 1;
   std::map<ReplicaGroup, Arrival> last_replicas_;
   std::deque<ReplicaGroup> verified_jobs_;  ///< of these, the oldest first
-  std::uint32_t next_id_;
+  std::uint32_t next_id_;  // NOLINT(modernize-use-default-member-init): the source has the constant
   std::vector<Node> nodes_;  ///< by the engine's id
   std::map<std::string, std::uint32_t, std::less<>> node_of_;
   std::vector<std::uint32_t> numbers_;    ///< the engine's ids, by position in the last look

@@ -240,7 +240,7 @@ void check_programs(const std::string& directory, int checks, int changes) {
       EXPECT_TRUE(outcome == "confirmed" || lab.is_chance_vote) << outcome << '\n' << lab.report();
       counts += ' ' + std::to_string(lab.runs.size());
     }
-    std::cout << name << ", replicas:" << counts << std::endl;
+    std::cout << name << ", replicas:" << counts << '\n' << std::flush;
   }
 }
 
