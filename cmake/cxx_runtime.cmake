@@ -35,7 +35,9 @@ function(nexa_link_cxx_runtime target destination)
     return()
   endif()
   file(RELATIVE_PATH relative "/prefix/${destination}" /prefix/lib/nexapod/runtime)
-  target_link_options(${target} PRIVATE "LINKER:-rpath,$ORIGIN/${relative}")
+  # DT_RPATH, because DT_RUNPATH yields to LD_LIBRARY_PATH, where `module load gcc` puts an older
+  # libstdc++.
+  target_link_options(${target} PRIVATE "LINKER:--disable-new-dtags,-rpath,$ORIGIN/${relative}")
   get_target_property(directory ${target} RUNTIME_OUTPUT_DIRECTORY)
   if(NOT directory)
     get_target_property(directory ${target} BINARY_DIR)

@@ -52,8 +52,9 @@ for library in $(ldd "$build"/cli/nexa{,d} | awk '$3 ~ /^\// { print $3 }' | sor
   strip --strip-unneeded "$root/lib/$(basename "$library")"
   copy_licence "$library"
 done
+# DT_RPATH, so that older libraries in a user's LD_LIBRARY_PATH do not replace these.
 # shellcheck disable=SC2016  # the loader expands it
-patchelf --set-rpath '$ORIGIN/../lib' "$root"/bin/* "$root"/lib/*.so*
+patchelf --force-rpath --set-rpath '$ORIGIN/../lib' "$root"/bin/* "$root"/lib/*.so*
 
 # Slurm loads only plugins that were compiled with its own headers, so each site builds these.
 plugin_sources=(plugins/slurm/{plugins/spank_nexapod,spank/*,gateway/*}.cpp

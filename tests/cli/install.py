@@ -12,10 +12,25 @@ BUILD = Path(common.NEXA).resolve().parent.parent
 
 
 class Install(common.CommandTest):
-    def test_units_start_the_program_that_was_installed(self):
+    def install(self):
         subprocess.run(["cmake", "--install", BUILD, "--prefix", "prefix"], cwd=self.folder,
                        check=True, capture_output=True)
-        prefix = self.folder / "prefix"
+        return self.folder / "prefix"
+
+    def test_programs_prefer_their_cxx_runtime_to_one_in_the_library_path(self):
+        prefix = self.install()
+        module = self.folder / "module"
+        module.mkdir()
+        for library in (BUILD / "cxx_runtime").glob("*.so.*"):
+            (module / library.name).write_text("not a library\n", encoding="utf-8")
+        for name in ("nexa", "nexad"):
+            done = subprocess.run([prefix / "bin" / name, "--version"], capture_output=True,
+                                  text=True, check=False,
+                                  env={**os.environ, "LD_LIBRARY_PATH": str(module)})
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+    def test_units_start_the_program_that_was_installed(self):
+        prefix = self.install()
         self.assertTrue(os.access(prefix / "bin/nexad", os.X_OK))
         self.assertTrue((prefix / "share/doc/nexapod/README.md").exists())
         delivery = " --node-deliver /etc/nexapod/node.yaml %l"

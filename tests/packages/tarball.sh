@@ -37,6 +37,13 @@ newest=$(objdump --dynamic-syms "$unpacked"/bin/* "$unpacked"/lib/*.so* "$plugin
   grep -oE 'GLIBC_[0-9.]+' | sort --version-sort - <(echo GLIBC_2.28) | tail -n 1)
 test "$newest" = GLIBC_2.28
 
+echo "== libraries in LD_LIBRARY_PATH do not replace those of the tarball"
+mkdir "$work/module"
+for library in "$unpacked"/lib/*.so*; do
+  echo "not a library" >"$work/module/$(basename "$library")"
+done
+for program in nexa nexad; do LD_LIBRARY_PATH=$work/module "$unpacked/bin/$program" --version; done
+
 echo "== jobs and agents run with the loader and the libraries of glibc 2.28"
 old="$work/moved here"
 cp -a "$unpacked" "$old"
