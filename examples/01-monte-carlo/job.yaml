@@ -2,8 +2,9 @@
 name: monte-carlo
 
 # The program is compiled in the job, so that every node runs what its own compiler made of it.
+# This is the distribution's compiler. One outside /usr must be listed under `software`.
 script: |
-  cc -O2 -std=c11 -o walk /input/walk.c
+  /usr/bin/cc -O2 -std=c11 -o walk /input/walk.c
   ./walk 300000 2026 > result.txt
 
 inputs: [walk.c]

@@ -2,7 +2,7 @@
 name: regression
 
 script: |
-  c++ -O2 -std=c++17 -I/usr/include/eigen3 -pthread -o regression /input/regression.cpp
+  /usr/bin/c++ -O2 -std=c++17 -I/usr/include/eigen3 -pthread -o regression /input/regression.cpp
   ./regression > weights.txt
 
 inputs: [regression.cpp]

@@ -22,6 +22,7 @@ environment:
   OMPI_MCA_hwloc_base_binding_policy: none
   OMPI_MCA_rmaps_base_oversubscribe: "true"
   OMPI_MCA_mpi_yield_when_idle: "true"
+  PATH: /usr/bin # the distribution's MPI and compiler, which match its HDF5
 
 time_limit: 3m
 resources: {cores: 2, memory: 1 GiB}

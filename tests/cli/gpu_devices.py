@@ -120,12 +120,13 @@ class Gpus(DaemonTest):
         self.assertEqual(self.printed(self.submit_script("test ! -e /opt/rocm; id -G", 0)),
                          ["65534", "65534"])
 
-    @unittest.skipUnless(shutil.which("cc"), "needs a C compiler")
+    @unittest.skipUnless(shutil.which("/usr/bin/cc"), "needs a C compiler")
     def test_an_image_gets_the_driver_that_cdi_names(self):
         self.devices("nvidia{0,1} nvidiactl nvidia-uvm")
         self.program("/opt/driver/bin/nvidia-smi", "#!/bin/sh\necho 580.1\n")
+        # The compiler in PATH may lie in /opt, which is covered.
         shell("""cd /opt/driver; ln -s libcuda.so.580.1 libcuda.so.1
-                 echo 'int cuInit;' | cc -x c -shared -fPIC -o libcuda.so.580.1 -""")
+                 echo 'int cuInit;' | /usr/bin/cc -x c -shared -fPIC -o libcuda.so.580.1 -""")
         mounts = [{"hostPath": f"/opt/driver/{name}", "containerPath": f"/usr/lib64/{name}"}
                   for name in ("libcuda.so.580.1", "bin/nvidia-smi", "libgone.so.1")]
         Path("/run/cdi/broken.yaml").write_text("kind: [\n")
