@@ -31,8 +31,10 @@ test(
 test('the lock file pins exact versions and names no host', () => {
   const manifest = JSON.parse(read('package.json'));
   const lock = JSON.parse(read('package-lock.json'));
-  for (const [name, version] of Object.entries(manifest.devDependencies)) {
+  for (const [name, specifier] of Object.entries(manifest.devDependencies)) {
+    const [, aliasOf, version] = specifier.match(/^(?:npm:(.+)@)?(.*)$/);
     assert.match(version, /^\d+\.\d+\.\d+$/);
+    assert.equal(lock.packages[`node_modules/${name}`].name, aliasOf);
     assert.equal(lock.packages[`node_modules/${name}`].version, version);
     assert.match(lock.packages[`node_modules/${name}`].integrity, /^sha512-/);
   }
