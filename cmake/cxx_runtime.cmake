@@ -21,6 +21,7 @@ foreach(name libstdc++.so.6 libgcc_s.so.1)
   # Renamed into place, since a running program may have mapped the old copy.
   execute_process(COMMAND "${CMAKE_STRIP}" --strip-unneeded -o "${copy}.new" "${library}"
     COMMAND_ERROR_IS_FATAL ANY)
+  file(RPATH_REMOVE FILE "${copy}.new")  # it suits the compiler's directories, not nexapod's
   file(RENAME "${copy}.new" "${copy}")
   list(APPEND NEXA_CXX_RUNTIME "${copy}")
 endforeach()
@@ -43,6 +44,11 @@ function(nexa_link_cxx_runtime target destination)
     get_target_property(directory ${target} BINARY_DIR)
   endif()
   cmake_path(SET link NORMALIZE "${directory}/${relative}")
+  cmake_path(IS_PREFIX PROJECT_BINARY_DIR "${link}" is_in_build)
+  if(IS_ABSOLUTE "${destination}" OR NOT is_in_build)
+    message(FATAL_ERROR "${target} would not find the C++ runtime of this compiler from "
+      "'${destination}'. Set CMAKE_INSTALL_BINDIR to a directory directly below the prefix: 'bin'.")
+  endif()
   cmake_path(GET link PARENT_PATH parent)
   file(MAKE_DIRECTORY "${parent}")
   file(CREATE_LINK "${NEXA_CXX_RUNTIME_DIR}" "${link}" SYMBOLIC)

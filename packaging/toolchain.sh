@@ -33,6 +33,10 @@ create cmake cmake=4.4
 # As it comes, the compiler makes each program search this directory for libraries. nexapod installs
 # copies of the two that it needs (cmake/cxx_runtime.cmake).
 sed -i 's/%{!static:-rpath [^}]*}//' "$prefix/gcc/lib/gcc/$triplet"/*/specs
+if grep -qF -- "-rpath $prefix" "$prefix/gcc/lib/gcc/$triplet"/*/specs; then
+  echo "toolchain: this g++ would make nexapod depend on $prefix: remove -rpath from its specs" >&2
+  exit 1
+fi
 
 printf '#!/bin/sh\nexec "%s" --sysroot=/ "$@"\n' "$prefix/gcc/bin/$triplet-g++" \
   >"$prefix/bin/g++-16"

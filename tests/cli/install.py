@@ -17,17 +17,25 @@ class Install(common.CommandTest):
                        check=True, capture_output=True)
         return self.folder / "prefix"
 
+    def assert_programs_start(self, prefix, variables):
+        for name in ("nexa", "nexad"):
+            done = subprocess.run([prefix / "bin" / name, "--version"], capture_output=True,
+                                  text=True, check=False, env={**os.environ, **variables})
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+
     def test_programs_prefer_their_cxx_runtime_to_one_in_the_library_path(self):
         prefix = self.install()
         module = self.folder / "module"
         module.mkdir()
         for library in (BUILD / "cxx_runtime").glob("*.so.*"):
             (module / library.name).write_text("not a library\n", encoding="utf-8")
-        for name in ("nexa", "nexad"):
-            done = subprocess.run([prefix / "bin" / name, "--version"], capture_output=True,
-                                  text=True, check=False,
-                                  env={**os.environ, "LD_LIBRARY_PATH": str(module)})
-            self.assertEqual((done.returncode, done.stderr), (0, ""))
+        self.assert_programs_start(prefix, {"LD_LIBRARY_PATH": str(module)})
+
+    def test_the_cxx_runtime_loads_nothing_from_the_top_of_the_prefix(self):
+        prefix = self.install()
+        for name in ("libdl.so.2", "libpthread.so.0", "librt.so.1"):
+            (prefix / name).write_text("not a library\n", encoding="utf-8")
+        self.assert_programs_start(prefix, {})
 
     def test_units_start_the_program_that_was_installed(self):
         prefix = self.install()

@@ -35,3 +35,5 @@ nexa_tidy_test(missing_library_is_named
   "${Python3_EXECUTABLE}" "${folder}/missing_library_test.py")
 nexa_tidy_test(setup_installs_what_is_missing
   "${Python3_EXECUTABLE}" "${folder}/setup_test.py")
+nexa_tidy_test(cxx_runtime_stays_in_the_build
+  "${Python3_EXECUTABLE}" "${folder}/cxx_runtime_test.py")
