@@ -44,8 +44,22 @@ copy_licence() {
   fi
 }
 
+needed_by() {
+  ldd "$@" | awk '$3 ~ /^\// { print $3 }'
+}
+
+needed_libraries() {
+  needed_by "$build"/cli/nexa{,d}
+  # The programs load it on first use. The system's may be too old, or need another OpenSSL.
+  local curl=$build/tools/lib/libcurl.so.4
+  if [[ -e $curl ]]; then
+    echo "$curl"
+    needed_by "$curl"
+  fi
+}
+
 # All but the C library, which must match the system's loader.
-for library in $(ldd "$build"/cli/nexa{,d} | awk '$3 ~ /^\// { print $3 }' | sort -u); do
+for library in $(needed_libraries | sort -u); do
   [[ ! $library =~ /(lib(c|m|dl|rt|util|pthread|resolv)\.so|ld-linux) ]] || continue
   [[ $library != "$build"/tools/* ]] || library=$build/shipped/lib/$(basename "$library")
   install -m 755 "$library" "$root/lib"
