@@ -29,7 +29,7 @@ class Nexapod(CMakePackage):
     for tool in ("cmake@4.4:", "pkgconfig", "boost@1.74:", "cli11@2.1:", "eigen@3.4:",
                  "nlohmann-json@3.11:", "postgresql@12:+client_only"):
         depends_on(tool, type="build")
-    for library in ("curl@7.61:", "fmt@8.1:", "hdf5@1.10.3:1.14", "hwloc@2.4:2", "libarchive@3.3:",
+    for library in ("curl@7.61:", "fmt@8.1:", "hdf5@1.10.3:2", "hwloc@2.4:2", "libarchive@3.3:",
                     "libseccomp@2.5:", "libsodium@1.0.18:", "munge@0.5.13:", "openssl@3:",
                     "prometheus-cpp@1:", "re2+shared", "spdlog@1.9.2:", "sqlite@3.34:", "xz@5.2:",
                     "yaml-cpp@0.7:", "zlib-api", "zstd@1.4:"):
