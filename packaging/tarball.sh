@@ -51,10 +51,10 @@ needed_by() {
 needed_libraries() {
   needed_by "$build"/cli/nexa{,d}
   # The programs load it on first use. The system's may be too old, or need another OpenSSL.
-  local curl=$build/tools/lib/libcurl.so.4
-  if [[ -e $curl ]]; then
-    echo "$curl"
-    needed_by "$curl"
+  local libcurl=$build/tools/lib/libcurl.so.4
+  if [[ -e $libcurl ]]; then
+    echo "$libcurl"
+    needed_by "$libcurl"
   fi
 }
 
