@@ -65,9 +65,17 @@ std::string child_of(const std::string& directory, const std::string& name) {
   return (directory == "/" ? "" : directory) + '/' + name;
 }
 
+bool IgnoredPaths::is_slurms(const std::string& path) const {
+  // slurmstepd makes this directory in TmpFS for a step with PMIx. It deletes it only after srun
+  // has returned, so on a busy node its files outlast the script.
+  const std::size_t pmix = path.find("/spmix_appdir_");
+  const std::string top =
+      pmix == std::string::npos ? spool_ : path.substr(0, path.find('/', pmix + 1));
+  return !top.empty() && native::is_within(path, top) && !native::is_within(directory_, top);
+}
+
 bool IgnoredPaths::is_temporary(const std::string& path) {
-  if (!spool_.empty() && native::is_within(path, spool_) && !native::is_within(directory_, spool_))
-    return true;
+  if (is_slurms(path)) return true;
   for (const std::string top : native::temporary_directories) {
     if (!native::is_within(path, top)) continue;
     const std::string below = path.substr(0, path.find('/', top.size() + 1));

@@ -68,6 +68,8 @@ class IgnoredPaths {
   bool covers_mount(const std::string& point);
 
  private:
+  [[nodiscard]] bool is_slurms(const std::string& path) const;
+
   std::string directory_;  ///< the job's working directory
   std::string temporary_;  ///< its TMPDIR
   std::string spool_;      ///< slurmd's
