@@ -152,8 +152,9 @@ class RunningTest(ScriptTest):
         warned = self.sbatch("trap 'echo 1 > saved; exit 0' USR1; sleep 600 & wait", VERIFY,
                              "--time=10", "--signal=B:USR1@570")
         writer = self.sbatch(f"sleep 31; echo 1 > {late}/r; rm words", VERIFY, "--time=1")
-        self.assertEqual([self.finish(job, 400) for job in (endless, warned, writer)],
-                         ["FAILED", "COMPLETED", "FAILED"])
+        jobs = (endless, warned, writer)
+        self.assertEqual([self.finish(job, 400) for job in jobs], ["FAILED", "COMPLETED", "FAILED"],
+                         "\n".join(map(self.output_of, jobs)))
         self.assertIn("time limit", self.output_of(endless))
         self.assertEqual(len(self.replicas_of(endless)), 2)
         self.assertIn(f"add --nexa-writable={late}", self.output_of(writer))
