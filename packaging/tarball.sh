@@ -78,7 +78,7 @@ plugin_sources=(plugins/slurm/{plugins/spank_nexapod,spank/*,gateway/*}.cpp
   validator/{compare/comparator,compare/path_pattern,checks/sampling}.cpp
   base/os/{atomic_file,descriptor_message,portable,posix_file}.cpp isolation/native/monitor/*.cpp
   isolation/native/{bookkeeping,file_list,handle,job_scratch,mount_pins,mount_table}.cpp
-  isolation/native/{node_store,placeholder,records,refusal,view}.cpp
+  isolation/native/{node_store,placeholder,records,refusal,view,warning_signal}.cpp
   isolation/observe/observer_process.cpp)
 mkdir "$root/src"
 # -MG: Slurm's headers need not be here.

@@ -64,7 +64,7 @@ class SlurmJobCommand {
                           options_);
     }
     rejoin_shared_log();
-    // The signal of --signal is meant for the script.
+    // The signal of --signal is meant for the script. A plugin of 0.3.0 has not ignored it yet.
     const auto warning = isolation::native::parse_warning_signal(job_.wish("SBATCH_SIGNAL"));
     if (warning) std::signal(warning->number, SIG_IGN);
     // Whoever has said --no-requeue wants no work done twice, and it is not.

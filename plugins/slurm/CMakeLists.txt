@@ -16,7 +16,7 @@ foreach(name validator/compare/comparator validator/compare/path_pattern
   list(APPEND sources "${PROJECT_SOURCE_DIR}/${name}.cpp")
 endforeach()
 foreach(name bookkeeping file_list handle job_scratch mount_pins mount_table node_store placeholder
-    records refusal view)
+    records refusal view warning_signal)
   list(APPEND sources "${PROJECT_SOURCE_DIR}/isolation/native/${name}.cpp")
 endforeach()
 add_library(nexa_slurm_modules STATIC ${sources})

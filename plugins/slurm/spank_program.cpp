@@ -42,8 +42,9 @@ std::string foreign_power(const std::string& path, const struct stat& about) {
   ::_exit(not_run_status);
 }
 
-void reset_signals() {
-  for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
+void reset_signals(int ignored) {
+  for (int signal = 1; signal < NSIG; ++signal)
+    std::signal(signal, signal == ignored ? SIG_IGN : SIG_DFL);
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -130,12 +131,12 @@ void become_program(std::vector<std::string> command, int output,
   replace_task(std::move(command), environment.data());
 }
 
-void replace_task(std::vector<std::string> command, char* const* environment) {
+void replace_task(std::vector<std::string> command, char* const* environment, int ignored_signal) {
   std::vector<char*> arguments;
   for (std::string& word : command) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   base::close_from(STDERR_FILENO + 1);
-  reset_signals();
+  reset_signals(ignored_signal);
   ::execve(arguments.front(), arguments.data(), environment);
   end_unrun("run", arguments.front());
 }

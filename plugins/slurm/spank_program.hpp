@@ -39,8 +39,10 @@ inline constexpr int not_run_status = 125;
 std::vector<std::string> gpu_variables_of(const char* const* environment);
 
 /// Turns this process into `command`, with this environment and all else as it is. If it cannot be
-/// run, standard error hears why, and the process ends with `not_run_status`.
-[[noreturn]] void replace_task(std::vector<std::string> command, char* const* environment);
+/// run, standard error hears why, and the process ends with `not_run_status`. The command starts
+/// with the default action for all signals but `ignored_signal`.
+[[noreturn]] void replace_task(std::vector<std::string> command, char* const* environment,
+                               int ignored_signal = 0);
 
 /// What a command has ended with.
 struct Ended {

@@ -161,6 +161,15 @@ class RunningTest(ScriptTest):
         for name in ("state", "saved", "words"):
             self.assertTrue((self.home / name).exists(), name)
 
+    def test_a_warning_that_arrives_before_nexa_has_started_does_not_end_the_job(self):
+        nexa = self.lab.programs / "nexa"
+        real = nexa.rename(nexa.with_name("real-nexa"))
+        self.addCleanup(real.rename, nexa)
+        nexa.write_text(f'#!/bin/sh\n[ "$1" != slurm-job ] || kill -USR1 $$\nexec {real} "$@"\n')
+        nexa.chmod(0o755)
+        self.verified("echo 1 > r", "--time=10", "--signal=B:USR1@60")
+        self.assertEqual((self.home / "r").read_text(), "1\n")
+
     def test_printed_results_are_outvoted(self):
         output = self.verified("cp words copy; echo run $$; date\n"
                                "[ $SLURMD_NODENAME = n1 ] && echo energy 6 || echo energy 5",

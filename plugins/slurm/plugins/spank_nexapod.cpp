@@ -30,6 +30,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -481,6 +482,12 @@ int slurm_spank_task_init_privileged(spank_t spank, int count, char** words) {
   }
   if (observed)
     guard.run("slurm_spank_task_init_privileged", nexa::slurm::ObservedStep::isolate_task);
+  // The signal of --signal is meant for the replicas' script, but may be due from the job's start.
+  // slurmstepd unblocks it after this call.
+  guard.run("slurm_spank_task_init_privileged", [&] {
+    if (replica || !has_variable(spank, submission_mark)) return;
+    if (const int warning = nexa::slurm::warning_signal_of(spank)) std::signal(warning, SIG_IGN);
+  });
   if (!replica) return 0;
   // If Slurm has failed to start the task, it has said so.
   if (!await_start(replica->go)) ::_exit(nexa::slurm::not_run_status);
@@ -553,7 +560,8 @@ int slurm_spank_task_init(spank_t spank, int count, char** words) {
     }
     auto command = nexa_command(count, words, is_script ? "slurm-job" : "slurm-step");
     command.insert(command.end(), script, script + size);
-    nexa::slurm::replace_task(std::move(command), environment);
+    nexa::slurm::replace_task(std::move(command), environment,
+                              nexa::slurm::warning_signal_of(spank));
   });
   slurm_error("nexapod: not running the task, because it cannot be verified");
   ::_exit(nexa::slurm::not_run_status);

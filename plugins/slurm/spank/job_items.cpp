@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <stdexcept>
 
+#include "isolation/native/warning_signal.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
 
 // slurmstepd's copy of slurm.conf, which no public header declares.
@@ -42,6 +43,13 @@ isolation::native::JobUser user_of_job(spank_t spank) {
   spank_get_item(spank, S_JOB_SUPPLEMENTARY_GIDS, &groups, &count);
   user.groups.assign(groups, groups + count);
   return user;
+}
+
+int warning_signal_of(spank_t spank) {
+  namespace native = isolation::native;
+  if (!is_step(spank, SLURM_BATCH_SCRIPT)) return 0;
+  const auto warning = native::parse_warning_signal(job_variable(spank, native::signal_variable));
+  return warning ? warning->number : 0;
 }
 
 std::string task_prolog() {

@@ -27,6 +27,9 @@ bool is_step(spank_t spank, std::uint32_t wanted);
 /// Throws if Slurm does not say.
 isolation::native::JobUser user_of_job(spank_t spank);
 
+/// The signal of `sbatch --signal` in the batch step of a submitting job; otherwise 0.
+int warning_signal_of(spank_t spank);
+
 /// The site's TaskProlog; empty if it has none.
 std::string task_prolog();
 
