@@ -134,10 +134,12 @@ void accompany_script(const NativeRun& run, pid_t script, int end_fd) {
 }
 
 core::Result<void> abandon_run(const NativeRun& run) {
+  // Without --ctld, slurmstepd starts its watch for unkillable steps. Before Slurm 25.05.1 that
+  // drains the node if the step ends at the same moment, as these steps often do.
   const auto ended = run_slurm_commands(run, R"(
     while all=$(squeue --noheader --steps --jobs="$0" --format=%i) || exit; do
       steps=$(echo "$all" | grep '\.[0-9]') || exit 0
-      scancel --signal=KILL $steps
+      scancel --ctld --signal=KILL $steps
       sleep 1
     done)");
   if (!ended) return ended.error();
