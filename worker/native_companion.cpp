@@ -20,6 +20,7 @@
 #include "isolation/native/file_list.hpp"
 #include "isolation/native/live_log.hpp"
 #include "isolation/native/records.hpp"
+#include "isolation/native/refusal.hpp"
 #include "isolation/native/warning_signal.hpp"
 
 namespace nexa::worker {
