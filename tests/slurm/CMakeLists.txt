@@ -15,8 +15,11 @@ file(GLOB scripts CONFIGURE_DEPENDS "*_test.py")
 
 # nexa_slurm_test(NAME SCRIPT LABEL [VARIABLE=value...])
 function(nexa_slurm_test name script label)
-  add_test(NAME ${name} COMMAND "${Python3_EXECUTABLE}" "${script}"
-    $<$<STREQUAL:${label},cluster>:--verbose> COMMAND_EXPAND_LISTS)
+  set(command "${Python3_EXECUTABLE}" ${script})
+  if(label STREQUAL "cluster")
+    list(APPEND command --verbose)  # which names skipped cases
+  endif()
+  add_test(NAME ${name} COMMAND ${command})
   set(environment "NEXA=$<TARGET_FILE:nexa>" "SOURCE_DIR=${PROJECT_SOURCE_DIR}" ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "${environment}")
