@@ -248,7 +248,10 @@ class Memory(ResultTest):
                 file.write(b"x" * MIB)
         said, peak = self.peak_of("result", "compare", "a", "a", "--comparator", "absrel", code=0)
         self.assertEqual(said.strip(), "equal, by absrel")
-        self.assertLess(peak, 100)
+        # The program itself takes six times as much with sanitizers.
+        self.write("b", "x")
+        _, least = self.peak_of("result", "compare", "b", "b", "--comparator", "absrel", code=0)
+        self.assertLess(peak - least, 32)
 
 
 if __name__ == "__main__":
