@@ -1,6 +1,7 @@
 #include "verify/judge/excused_text.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 namespace nexa::verify::judge {
 namespace {
@@ -105,9 +106,22 @@ class TextExcuser {
       note_excuse(Cause::line_count, shape, text.lines[line], false);
       return true;
     }
-    note_difference(evidence_.has_timings() ? Remainder() : plain_difference,
+    // No experiment shortens `sleep`, so none shows that a repetition is independent of duration.
+    const bool may_follow_duration = evidence_.has_timings() || is_in_both(text.lines[line]);
+    note_difference(may_follow_duration ? Remainder() : plain_difference,
                     evidence_.has_varying_count(shape));
     return false;
+  }
+
+  bool is_in_both(std::string_view line) {
+    if (!common_lines_) {
+      const std::unordered_set<std::string_view> first(first_.lines.begin(), first_.lines.end());
+      common_lines_.emplace();
+      for (const std::string_view own : own_.lines) {
+        if (first.contains(own)) common_lines_->insert(own);
+      }
+    }
+    return common_lines_->contains(line);
   }
 
   /// Notes a progress line whose values differ from those of other runs at the same step.
@@ -271,6 +285,7 @@ class TextExcuser {
   std::size_t position_ = 0;  ///< in `own_`
   ExcusedText result_;
   std::map<std::pair<std::uint64_t, Cause>, std::size_t> listed_;
+  std::optional<std::unordered_set<std::string_view>> common_lines_;
 };
 
 }  // namespace

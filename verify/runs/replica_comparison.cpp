@@ -162,7 +162,8 @@ core::Result<ReplicaJudgement> judge_in_order(std::span<const ReplicaRun> replic
   if (disputed.empty()) return found;
   found.difference = disputed[0]->name + ": " + disputed[0]->versions[subject].difference;
   found.may_be_chance = std::ranges::all_of(disputed, [](const judge::Part* part) {
-    return !part->remainder.is_precise && std::ranges::any_of(part->excuses, is_uncompared);
+    return !part->remainder.is_apart_from_clock ||
+           (!part->remainder.is_precise && std::ranges::any_of(part->excuses, is_uncompared));
   });
   found.is_only_printed = disputed[0]->is_log && !is_log_alone;
   found.is_rounding = std::ranges::all_of(disputed, &judge::Part::is_rounding);

@@ -30,7 +30,7 @@ struct ReplicaJudgement : judge::Judgement {
   std::string difference{};      ///< for a person; empty if the two replicas agree
   bool is_only_printed = false;  ///< the difference, beside files that agree
   bool is_rounding = false;
-  bool may_be_chance = false;  ///< only short numbers differ, in texts with timings
+  bool may_be_chance = false;  ///< all differences may follow the clock or the duration
   bool is_partial = false;     ///< a file has excuses, or the only result has varying lines
   bool has_evidence = true;    ///< the excuses leave a result to compare
   std::array<bool, 2> supported{};

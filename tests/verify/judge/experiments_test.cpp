@@ -149,6 +149,22 @@ TEST_F(Experiments, BlameNoNodeForItsZoneOrAHeartbeat) {
   expect("differs", "seq 5; echo running$(pick '' ...)");
 }
 
+TEST_F(Experiments, BlameNoNodeForRepeatingALineMoreOrLessOften) {
+  for (const std::string count : {"$(pick 4 2)", "$(pick 2 4)"}) {
+    for (const char* const place : {"", " > log"}) {
+      const std::string beats = "seq 5 > r; for i in $(seq " + count + "); do echo running; done";
+      expect("differs", beats + place);
+      EXPECT_EQ(lab_.verify(pick + beats + place), "outvoted") << lab_.report();
+      EXPECT_TRUE(lab_.is_chance_vote) << beats << place;
+
+      const std::string wrong = beats + place + "; echo $(pick 42006 42007) >> r";
+      expect("outvoted", wrong);
+      EXPECT_EQ(lab_.verify(pick + wrong), "outvoted") << lab_.report();
+      EXPECT_FALSE(lab_.is_chance_vote) << wrong;
+    }
+  }
+}
+
 TEST_F(Experiments, ExcuseTheDatesOfAnotherYear) {
   for (const std::string format : {"%F", "%c", "%D %r", "%d.%m.%Y", "%Y%m%d_%H%M%S", "%H-%M-%S",
                                    "%A, %B %e", "%s", "%F %T,%3N", "%R"}) {
