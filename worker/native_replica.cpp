@@ -20,6 +20,7 @@
 #include "isolation/native/file_list.hpp"
 #include "isolation/native/job_scratch.hpp"
 #include "isolation/native/live_log.hpp"
+#include "isolation/native/monitor/large_inputs.hpp"
 #include "isolation/native/monitor/viewed_path.hpp"
 #include "isolation/native/records.hpp"
 #include "isolation/native/script_text.hpp"
@@ -142,6 +143,10 @@ class NativeReplica {
   [[nodiscard]] Result<std::string> finish_run(const NativeRun& run, bool may_restart) const {
     unlink_own_logs(view_);
     note_job_scratch();
+    if (std::string input = native::LargeInputs(view_).changed_while_read(); !input.empty()) {
+      native::record_refusal(stage(), view_.replica,
+                             {native::Refusal::Kind::changed_input, std::move(input)});
+    }
     const auto refusal = native::first_refusal(stage(), view_.replica);
     if (!refusal) {
       native::release_unchanged(view_, declared_);
@@ -151,6 +156,12 @@ class NativeReplica {
       return core::make_error(core::ErrorCode::refused, std::move(why));
     };
     if (refusal->kind == native::Refusal::Kind::other) return refused(refusal->text);
+    if (refusal->kind == native::Refusal::Kind::changed_input) {
+      return refused("'" + refusal->text +
+                     "' was changed or deleted while the job ran; leave it unchanged, or have it "
+                     "copied with " +
+                     native::writable_option(refusal->text));
+    }
     if (refusal->kind == native::Refusal::Kind::job_scratch) {
       if (!may_restart)
         return refused("the job needs the scratch directory '" + refusal->text + "'");

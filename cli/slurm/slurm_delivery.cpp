@@ -249,8 +249,12 @@ Result<DeliveryReport> deliver_native_job(const core::JobDescription& descriptio
   const FailedAlike alike = compare_failed_replicas(description, verdict);
   const auto locks = isolation::native::lock_for_delivery(
       isolation::native::with_captured(stages, canonical != 0 ? canonical : alike.replica));
-  const auto outdated =
-      canonical != 0 && !job.step ? reason_to_rerun(description, canonical, job) : std::string();
+  Result<std::string> outdated = std::string();
+  if (!job.step && canonical != 0) {
+    outdated = reason_to_rerun(description, canonical, job);
+  } else if (!job.step && alike.replica == 0) {
+    outdated = reason_to_retry(stages.front(), verdict);
+  }
   if (!outdated) return outdated.error();
   if (!outdated->empty() && job.run < most_runs) return DeliveryReport{.outdated = *outdated};
   if (!outdated->empty()) canonical = 0;

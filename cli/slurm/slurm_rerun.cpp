@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <vector>
 
-#include "cli/common/answer.hpp"
 #include "cli/slurm/slurm_snapshot.hpp"
 #include "cli/slurm/slurm_submission.hpp"
 #include "isolation/native/capture.hpp"
 #include "isolation/native/file_pool.hpp"
 #include "isolation/native/missed_changes.hpp"
 #include "isolation/native/records.hpp"
+#include "isolation/native/refusal.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -50,6 +50,20 @@ core::Result<std::string> reason_to_rerun(const core::JobDescription& descriptio
   if (!waiting) return waiting.error();
   if (!waiting->empty()) return std::string();
   return last_task_reason + shown(file) + "' before another job delivered it";
+}
+
+std::string reason_to_retry(const isolation::native::Stage& stage, const Answered& verdict) {
+  namespace native = isolation::native;
+  if (text_in(verdict, "outcome") == "cancelled") return {};
+  for (const Answered& row : rows_in(verdict, "replicas")) {
+    const auto replica = static_cast<std::uint32_t>(number_in(row, "replica").value_or(0));
+    const auto refusal = native::first_refusal(stage, replica);
+    if (refusal && refusal->kind == native::Refusal::Kind::changed_input &&
+        native::entry_at(refusal->text).kind != native::FileKind::deleted) {
+      return "its input '" + shown(refusal->text) + "' had changed";
+    }
+  }
+  return {};
 }
 
 }  // namespace nexa::cli

@@ -13,7 +13,8 @@ struct Refusal {
   enum class Kind : char {
     write = 'w',
     new_directory = 'd',
-    job_scratch = 's',  ///< see `JobScratch`
+    job_scratch = 's',    ///< see `JobScratch`
+    changed_input = 'i',  ///< see `LargeInputs`
     // These have a message. Only checks record the first two.
     container = 'c',  ///< it needs a run without Landlock
     lost_view = 'v',

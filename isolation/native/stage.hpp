@@ -87,6 +87,10 @@ class Stage {
   /// Paths that an array task has looked for. One that it has listed ends with a slash.
   /// For a check, see `Touch`.
   [[nodiscard]] std::string lookups(std::uint32_t number) const { return log(number, "lookups"); }
+  /// The `LargeInputs` that it has read.
+  [[nodiscard]] std::string read_inputs(std::uint32_t number) const {
+    return log(number, "read-inputs");
+  }
   /// Of a check: the second effects that were prevented, as parts of a sentence.
   [[nodiscard]] std::string blocked(std::uint32_t number) const { return log(number, "blocked"); }
   /// Of a check: `ADDRESS`, `ADDRESS PORT` or `all` where it may connect, and `node ADDRESS` for

@@ -70,6 +70,8 @@ CallRules::CallRules(View view)
 
 CallReply CallRules::decide(const PendingCall& call) {
   if (call.shape->kind >= CallKind::connect) return decide_without_path(call);
+  if (std::string input = large_inputs_.changed_before(call); !input.empty())
+    return refuse({Refusal::Kind::changed_input, std::move(input)});
   if (call.is_lookup() || (call.shape->kind == CallKind::execute && call.command.empty())) {
     if (touches_) touches_->note_lookup(call);
     if (stage_.is_of_array_task() && call.shape->kind <= CallKind::examine)

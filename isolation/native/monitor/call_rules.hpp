@@ -8,6 +8,7 @@
 
 #include "isolation/native/monitor/effect_guard.hpp"
 #include "isolation/native/monitor/foreign_files.hpp"
+#include "isolation/native/monitor/large_inputs.hpp"
 #include "isolation/native/monitor/lookups.hpp"
 #include "isolation/native/monitor/pending_call.hpp"
 #include "isolation/native/monitor/touches.hpp"
@@ -58,6 +59,7 @@ class CallRules {
   Lookups lookups_;
   EffectGuard guard_;
   ForeignFiles foreign_{view_};
+  LargeInputs large_inputs_{view_};
   std::optional<Touches> touches_;  ///< only for a check
   bool has_wrappers_ = false;       ///< of squeue and scontrol
   std::set<std::string> notes_;

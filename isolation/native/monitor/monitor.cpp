@@ -19,9 +19,11 @@
 #include <vector>
 
 #include "base/os/descriptor_message.hpp"
+#include "isolation/native/acting_as.hpp"
 #include "isolation/native/monitor/call_restarts.hpp"
 #include "isolation/native/monitor/call_rules.hpp"
 #include "isolation/native/monitor/directory_order.hpp"
+#include "isolation/native/monitor/large_inputs.hpp"
 #include "isolation/native/monitor/view_limits.hpp"
 #include "isolation/native/monitor/view_mounts.hpp"
 
@@ -153,6 +155,11 @@ class CallServer {
   std::chrono::steady_clock::time_point deadline_ = std::chrono::steady_clock::time_point::max();
 };
 
+bool has_large_inputs(const View& view, const JobUser& user) {
+  const ActingAs acting(user);
+  return acting.is_user() && !LargeInputs(view).empty();
+}
+
 constexpr char with_landlock = 'R';
 constexpr char without_landlock = 'L';
 
@@ -199,8 +206,8 @@ core::Result<Monitor> Monitor::start(const View& view, const JobUser& user) {
   }
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
   }
-  const bool needs_lookups =
-      Stage("", view.stage).is_of_array_task() || !automount_points("self").empty();
+  const bool needs_lookups = Stage("", view.stage).is_of_array_task() ||
+                             !automount_points("self").empty() || has_large_inputs(view, user);
   return Monitor(std::move(own), view.is_check() ? Reported::effects
                                  : needs_lookups ? Reported::lookups
                                                  : Reported::changes);
