@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -41,15 +42,20 @@ Use use_by(const PendingCall& call) {
 LargeInputs::LargeInputs(View view) : view_(std::move(view)) {
   if (view_.is_check()) return;  // it compares its inputs with the job's record instead
   for (const std::string& directory : view_.directories) {
-    const Stage stage = view_.stage_of(directory);
-    const std::vector<std::string> mounts = read_records(stage.mounts(view_.replica));
+    const auto mounts = read_records(view_.stage_of(directory).mounts(view_.replica));
     for (std::size_t i = 0; i + 1 < mounts.size(); i += 2) {
       const std::string& name = mounts[i];
       const bool is_original = mounts[i + 1] == name;
-      if (is_original && entry_at(stage.snapshot() + '/' + name).kind == FileKind::file)
-        inputs_.emplace(directory + '/' + name, Input{directory, name});
+      if (is_original) inputs_.emplace(directory + '/' + name, Input{directory, name});
     }
   }
+}
+
+bool LargeInputs::has_any() const {
+  return std::any_of(inputs_.begin(), inputs_.end(), [&](const auto& one) {
+    const Stage stage = view_.stage_of(one.second.directory);
+    return entry_at(stage.snapshot() + '/' + one.second.name).kind == FileKind::file;
+  });
 }
 
 std::string LargeInputs::changed_before(const PendingCall& call) {

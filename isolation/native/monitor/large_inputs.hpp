@@ -17,7 +17,7 @@ class LargeInputs {
  public:
   explicit LargeInputs(View view);
 
-  [[nodiscard]] bool empty() const { return inputs_.empty(); }
+  [[nodiscard]] bool has_any() const;
 
   /// For a call that has not happened yet: the path of an input whose content it uses, and which
   /// the view no longer shows as it was in the snapshot. Empty if there is none.
@@ -37,7 +37,7 @@ class LargeInputs {
   FileEntry in_snapshot(const Input& input);
 
   View view_;
-  std::map<std::string, Input> inputs_;      ///< by absolute path
+  std::map<std::string, Input> inputs_;      ///< by absolute path; with directories
   std::map<std::string, FileList> origins_;  ///< by directory; read at their first use
   std::set<std::string> recorded_;
 };

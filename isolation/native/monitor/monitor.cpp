@@ -157,7 +157,7 @@ class CallServer {
 
 bool has_large_inputs(const View& view, const JobUser& user) {
   const ActingAs acting(user);
-  return acting.is_user() && !LargeInputs(view).empty();
+  return acting.is_user() && LargeInputs(view).has_any();
 }
 
 constexpr char with_landlock = 'R';
