@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -220,6 +221,19 @@ Result<std::string> keep_unverified(const std::vector<Stage>& declared, const An
                      is_spread ? " of each directory that the job wrote to" : "");
 }
 
+/// Before a job runs again: a result from an input that has changed since cannot be repeated.
+Result<void> keep_earlier_result(const std::vector<Stage>& stages, const Answered& verdict,
+                                 const SlurmJob& job) {
+  const auto has_result = [](const Answered& row) { return !text_in(row, "digest").empty(); };
+  if (std::ranges::none_of(rows_in(verdict, "replicas"), has_result)) return {};
+  auto note = keep_unverified(stages, verdict, 0, job);
+  if (!note) return note.error();
+  if (note->empty()) return {};
+  note->pop_back();
+  isolation::native::append_record(stages.front().reruns(), "from an earlier run, " + *note);
+  return {};
+}
+
 /// The first one with a result, or else the first one that has left a log; 0 if there is none.
 std::uint32_t replica_with_log(const Stage& stage, const Answered& verdict) {
   std::uint32_t chosen = 0;
@@ -256,7 +270,12 @@ Result<DeliveryReport> deliver_native_job(const core::JobDescription& descriptio
     outdated = reason_to_retry(stages.front(), verdict);
   }
   if (!outdated) return outdated.error();
-  if (!outdated->empty() && job.run < most_runs) return DeliveryReport{.outdated = *outdated};
+  if (!outdated->empty() && job.run < most_runs) {
+    if (canonical == 0) {
+      if (auto kept = keep_earlier_result(stages, verdict, job); !kept) return kept.error();
+    }
+    return DeliveryReport{.outdated = *outdated};
+  }
   if (!outdated->empty()) canonical = 0;
   const std::uint32_t delivered = canonical != 0 ? canonical : alike.replica;
   const std::uint32_t replica =

@@ -58,10 +58,8 @@ std::string reason_to_retry(const isolation::native::Stage& stage, const Answere
   for (const Answered& row : rows_in(verdict, "replicas")) {
     const auto replica = static_cast<std::uint32_t>(number_in(row, "replica").value_or(0));
     const auto refusal = native::first_refusal(stage, replica);
-    if (refusal && refusal->kind == native::Refusal::Kind::changed_input &&
-        native::entry_at(refusal->text).kind != native::FileKind::deleted) {
+    if (refusal && refusal->kind == native::Refusal::Kind::changed_input)
       return "its input '" + shown(refusal->text) + "' had changed";
-    }
   }
   return {};
 }

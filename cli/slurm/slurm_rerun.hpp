@@ -23,7 +23,7 @@ core::Result<std::string> reason_to_rerun(const core::JobDescription& descriptio
                                           std::uint32_t replica, const SlurmJob& job);
 
 /// Why a job without a result should run again: a replica has found a large input changed. Empty
-/// otherwise, also if that input is gone, since the unverified files may then be all that is left.
+/// otherwise.
 std::string reason_to_retry(const isolation::native::Stage& stage, const Answered& verdict);
 
 }  // namespace nexa::cli

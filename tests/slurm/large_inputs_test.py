@@ -26,20 +26,21 @@ class LargeInputsTest(ScriptTest):
         if subprocess.run(clone, capture_output=True, check=False).returncode == 0:
             self.skipTest("this file system copies files of any size")
 
+    def logs(self):
+        return [log.read_text() for log in self.home.glob(".nexapod/*/replica-*/stdout")]
+
     def run_with_change(self, script, change, state):
         """Makes the change while both replicas wait between the two parts of the script."""
         job = self.sbatch(f"{script[0]}\necho up\n{self.wait}\n{script[1]}", "--nexa-redundancy=2")
-        logs = ".nexapod/*/replica-*/stdout"
-        wait_until(lambda: [log.read_text() for log in self.home.glob(logs)] == ["up\n"] * 2,
-                   seconds=120)
+        wait_until(lambda: self.logs() == ["up\n"] * 2, seconds=120)
         change()
         return self.end_of(job, state)
 
-    def run_with_change_between_replicas(self, change, state):
+    def run_with_change_between_replicas(self, change, state, script=COUNT):
         """Makes the change after the first replica has ended, and before the second can start."""
         blocker = self.sbatch(self.wait, "--nodes=5", "--exclude=n1", "--exclusive")
         wait_until(lambda: self.slurm("squeue", "-h", "-o%T", f"--job={blocker}") == "RUNNING\n")
-        job = self.sbatch(COUNT, "--nexa-redundancy=2")
+        job = self.sbatch(script, "--nexa-redundancy=2")
         wait_until(lambda: list(self.home.glob(".nexapod/*/replica-*/changes")), seconds=120)
         change()
         return self.end_of(job, state)
@@ -60,7 +61,8 @@ class LargeInputsTest(ScriptTest):
 
     def test_a_deleted_input_fails_the_job_and_the_first_result_is_kept(self):
         output = self.run_with_change_between_replicas(self.data.unlink, "FAILED")
-        self.assertIn(f"'{self.data}' was changed or deleted", output)
+        self.assertIn("data: No such file", output)
+        self.assertIn("from an earlier run, the UNVERIFIED files", output)
         self.assertFalse((self.home / "count").exists())
         kept = self.home.glob("nexapod-unverified-*/*/count")
         self.assertIn(f"{SIZE}\n", [path.read_text() for path in kept])
@@ -80,7 +82,29 @@ class LargeInputsTest(ScriptTest):
     def test_a_later_step_does_not_read_a_deleted_input_as_empty(self):
         (self.home / "link").symlink_to("data")
         output = self.run_with_change(("", "srun wc -c link > count"), self.data.unlink, "FAILED")
-        self.assertIn("was changed or deleted", output)
+        self.assertIn("link: No such file", output)
+
+    def test_a_deleted_input_is_not_listed_as_empty(self):
+        self.run_with_change_between_replicas(
+            self.data.unlink, "COMPLETED", "find . -name data -printf '%s\\n' > sizes; seq 3 > r")
+        self.assertEqual((self.home / "sizes").read_text(), "")
+
+    def test_an_input_that_was_away_for_a_while_is_not_dropped_as_empty(self):
+        away = self.folder / "away"
+        back = self.folder / "back"
+        self.addCleanup(back.touch)
+        step = f"bash -c 'echo in step; until [ -e {back} ]; do sleep 0.2; done; [ -s data ]'"
+
+        def move_away_while_the_steps_start():
+            self.data.rename(away)
+            self.gate.touch()
+            wait_until(lambda: self.logs() == ["up\nin step\n"] * 2, seconds=120)
+            away.rename(self.data)
+            back.touch()
+
+        self.run_with_change(("", f"srun {step} || rm data; seq 3 > r"),
+                             move_away_while_the_steps_start, "COMPLETED")
+        self.assertEqual(self.data.stat().st_size, SIZE)
 
     def test_moving_the_directory_of_a_changed_input_makes_the_job_run_again(self):
         self.data = self.data.rename(self.own("in/data", ""))

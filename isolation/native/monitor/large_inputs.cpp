@@ -14,6 +14,7 @@ namespace {
 
 enum class Use : std::uint8_t {
   none,
+  entry,  ///< without its content, which may change
   read,
   copy,  ///< the replica gets its own copy, with the present content
 };
@@ -32,6 +33,10 @@ Use use_by(const PendingCall& call) {
     case CallKind::set_owner_or_mode:
     case CallKind::set_times:
       return Use::copy;
+    case CallKind::examine:
+    case CallKind::test_access:
+    case CallKind::remove:
+      return Use::entry;
     default:
       return Use::none;
   }
@@ -75,7 +80,7 @@ std::string LargeInputs::changed_before(const PendingCall& call) {
     // If the original was gone when the view was built, this is the empty placeholder.
     const FileEntry now = entry_at(descriptor_path(viewed->directory) + '/' + viewed->name +
                                    path.substr(used.size()));
-    if (!now.looks_like(before)) return path;
+    if (use == Use::entry ? is_placeholder(now) : !now.looks_like(before)) return path;
     if (use == Use::read && recorded_.insert(path).second)
       append_record(view_.main_stage().read_inputs(view_.replica), path, true);
   }

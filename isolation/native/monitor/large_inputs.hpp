@@ -19,12 +19,12 @@ class LargeInputs {
 
   [[nodiscard]] bool has_any() const;
 
-  /// For a call that has not happened yet: the path of an input whose content it uses, and which
-  /// the view no longer shows as it was in the snapshot. Empty if there is none.
+  /// For a call that has not happened yet: the path of an input that it uses and that is gone, or
+  /// whose content it uses and that has changed. Empty if there is none.
   std::string changed_before(const PendingCall& call);
 
   /// After the script has ended: the path of an input that it has read on any node, and that has
-  /// been written to. Moving or deleting a file that is already mounted does no harm.
+  /// been written to. It misses one that has also been moved or deleted.
   std::string changed_while_read();
 
  private:
