@@ -2,10 +2,11 @@
 """Verified jobs whose inputs are too large to be copied, and change while the job runs."""
 
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import slurm_lab
 from script_lab import ScriptTest
-from slurm_lab import wait_until
+from slurm_lab import NOBODY, mount, wait_until
 
 SIZE = 65 << 20
 COUNT = "wc -c < data > count"
@@ -21,10 +22,13 @@ class LargeInputsTest(ScriptTest):
         self.gate = self.folder / "gate"
         self.addCleanup(self.gate.touch)
         self.wait = f"until [ -e {self.gate} ]; do sleep 0.2; done"
-        self.data = self.own("data", "x" * SIZE)
-        clone = ["cp", "--reflink=always", self.data, self.folder / "clone"]
+        # A file system with reflinks copies files of any size.
+        clone = ["cp", "--reflink=always", self.home / "words", self.folder / "clone"]
         if subprocess.run(clone, capture_output=True, check=False).returncode == 0:
-            self.skipTest("this file system copies files of any size")
+            mount(self.addCleanup, "-t", "tmpfs", "-o", f"mode=700,uid={NOBODY},gid={NOBODY}",
+                  "none", self.home)
+            self.own("words", "b\na\n")
+        self.data = self.own("data", "x" * SIZE)
 
     def logs(self):
         return [log.read_text() for log in self.home.glob(".nexapod/*/replica-*/stdout")]
@@ -90,7 +94,7 @@ class LargeInputsTest(ScriptTest):
         self.assertEqual((self.home / "sizes").read_text(), "")
 
     def test_an_input_that_was_away_for_a_while_is_not_dropped_as_empty(self):
-        away = self.folder / "away"
+        away = self.home / "away"
         back = self.folder / "back"
         self.addCleanup(back.touch)
         step = f"bash -c 'echo in step; until [ -e {back} ]; do sleep 0.2; done; [ -s data ]'"
@@ -111,6 +115,21 @@ class LargeInputsTest(ScriptTest):
         output = self.run_with_change(("", "mv in out; wc -c < out/data > count"), self.append,
                                       "COMPLETED")
         self.assertIn("had changed", output)
+        self.assertEqual(self.count(), SIZE + 4)
+
+    def test_srun_fails_and_names_the_changed_input(self):
+        with ThreadPoolExecutor(1) as thread:
+            step = thread.submit(
+                self.lab.call, "env", f"--chdir={self.home}", f"NEXA_SOCKET={self.client}", "srun",
+                "--nexa-redundancy=2", "bash", "-c", f"echo up; {self.wait}; {COUNT}", user=NOBODY,
+                seconds=240)
+            wait_until(lambda: self.logs() == ["up\n"] * 2, seconds=120)
+            self.append()
+            self.gate.touch()
+            done = step.result()
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(f"'{self.data}' was changed or deleted", done.stderr)
+        self.assertFalse((self.home / "count").exists())
 
     def test_an_input_may_be_deleted_once_all_replicas_have_started(self):
         self.run_with_change(("", COUNT), self.data.unlink, "COMPLETED")
@@ -127,4 +146,4 @@ class LargeInputsTest(ScriptTest):
 
 
 if __name__ == "__main__":
-    slurm_lab.main()
+    slurm_lab.main(own_mounts=True)
