@@ -20,6 +20,7 @@
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
+#include "formats/results/output_guard.hpp"
 #include "worker/agent/agent.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -128,6 +129,9 @@ int show_agent(const worker::AgentHome& home, bool as_metrics, const GlobalOptio
 
 int run_agent(const worker::AgentHome& home, const std::string& metrics_file,
               const std::string& fault, const GlobalOptions& options) {
+  const auto safe =
+      formats::check_replaceable({{metrics_file, formats::OutputKind::agent_metrics}});
+  if (!safe) return report_error(safe.error(), options);
   if (const auto config = home.load(); !config) return report_error(config.error(), options);
   const auto lock = lock_patiently(home);
   if (!lock) return report_error(lock.error(), options);

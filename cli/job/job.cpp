@@ -26,6 +26,7 @@
 #include "cli/job/job_selection.hpp"
 #include "cli/job/verdict_report.hpp"
 #include "cli/sim/scenario_options.hpp"
+#include "formats/results/output_guard.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -236,6 +237,8 @@ int show_log(protocol::Client& client, const JobArguments& named, const GlobalOp
 using JobAction = int (*)(protocol::Client&, const JobArguments&, const GlobalOptions&);
 
 int act_on_job(JobArguments given, JobAction action, const GlobalOptions& options) {
+  if (auto safe = formats::check_archive_replaceable(given.archive); !safe)
+    return report_error(safe.error(), options);
   auto link = connect_daemon(given.daemon, options);
   if (!link) return report_call_error(link.error(), options);
   if (may_select_several(given.selector) && !given.output.empty() && given.archive.empty()) {

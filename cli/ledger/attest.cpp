@@ -15,6 +15,7 @@
 #include "cli/common/subcommand.hpp"
 #include "cli/ledger/attest_verify.hpp"
 #include "cli/ledger/signing.hpp"
+#include "formats/results/output_guard.hpp"
 #include "verify/attest/archive.hpp"
 #include "verify/attest/statement.hpp"
 
@@ -62,6 +63,8 @@ Result<void> sign_archive(const ArchiveArguments& arguments, const base::NoteSig
 }
 
 int archive_result(const ArchiveArguments& arguments, const GlobalOptions& options) {
+  if (auto safe = formats::check_archive_replaceable(arguments.file); !safe)
+    return report_error(safe.error(), options);
   std::optional<base::NoteSigner> signer;
   if (!arguments.key.empty()) {
     Result<base::NoteSigner> loaded = load_document_signer(arguments.key, options);

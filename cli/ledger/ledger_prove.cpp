@@ -11,6 +11,7 @@
 #include "cli/ledger/ledger_inputs.hpp"
 #include "cli/ledger/ledger_report.hpp"
 #include "core/suggest.hpp"
+#include "formats/results/output_guard.hpp"
 #include "journal/ledger_proof.hpp"
 #include "journal/ledger_tiles.hpp"
 
@@ -60,6 +61,9 @@ int prove_ledger(const LedgerProveArguments& arguments, const GlobalOptions& opt
          .where = {}},
         options);
   }
+  const auto safe =
+      formats::check_replaceable({{arguments.output, formats::OutputKind::ledger_proof}});
+  if (!safe) return report_error(safe.error(), options);
   Result<Proof> proof = make_proof(arguments);
   if (!proof) return report_error(proof.error(), options);
   if (!arguments.output.empty()) {
@@ -81,6 +85,9 @@ int prove_ledger(const LedgerProveArguments& arguments, const GlobalOptions& opt
 }
 
 int export_ledger(const LedgerExportArguments& arguments, const GlobalOptions& options) {
+  const auto safe = formats::check_replaceable(
+      {{arguments.folder + "/checkpoint", formats::OutputKind::checkpoint}});
+  if (!safe) return report_error(safe.error(), options);
   const auto checkpoint = journal::read_signed_checkpoint(arguments.checkpoint);
   if (!checkpoint) return report_error(checkpoint.error(), options);
   const auto done = journal::export_tiles(arguments.journal, arguments.folder, *checkpoint);

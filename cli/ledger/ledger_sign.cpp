@@ -13,6 +13,7 @@
 #include "cli/ledger/ledger_inputs.hpp"
 #include "cli/ledger/ledger_report.hpp"
 #include "cli/ledger/signing.hpp"
+#include "formats/results/output_guard.hpp"
 #include "journal/checkpoint_memory.hpp"
 #include "journal/ledger_audit.hpp"
 #include "journal/ledger_opening.hpp"
@@ -167,6 +168,8 @@ int sign_ledger(const LedgerCheckpointArguments& arguments, const GlobalOptions&
   if (!signer) return report_error(signer.error(), options);
   const std::string output =
       arguments.output.empty() ? beside(arguments.journal) : arguments.output;
+  const auto safe = formats::check_replaceable({{output, formats::OutputKind::checkpoint}});
+  if (!safe) return report_error(safe.error(), options);
   const auto made = sign(arguments, *signer, output);
   if (!made) return report_error(made.error(), options);
   if (options.json) {
@@ -213,6 +216,9 @@ Result<journal::SignedCheckpoint> cosign(const LedgerWitnessArguments& arguments
 int witness_ledger(const LedgerWitnessArguments& arguments, const GlobalOptions& options) {
   const auto signer = load_signer(arguments.key_file, options);
   if (!signer) return report_error(signer.error(), options);
+  const auto safe =
+      formats::check_replaceable({{arguments.output, formats::OutputKind::checkpoint}});
+  if (!safe) return report_error(safe.error(), options);
   const auto made = cosign(arguments, *signer);
   if (!made) {
     Error error = made.error();

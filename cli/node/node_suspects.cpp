@@ -8,13 +8,13 @@
 
 #include "base/os/atomic_file.hpp"
 #include "base/os/slurm_command.hpp"
-#include "base/os/spare_inputs.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/node/suspects_report.hpp"
+#include "formats/results/output_guard.hpp"
 #include "formats/results/report_json.hpp"
 #include "formats/results/report_template.hpp"
 
@@ -47,7 +47,9 @@ core::Result<formats::SacctOutcomes> outcomes_for(const SuspectsArguments& given
 }
 
 core::Result<void> list_suspects(const SuspectsArguments& given, const GlobalOptions& options) {
-  if (auto safe = base::check_spares_inputs({given.page}, {&given.file, 1}); !safe) return safe;
+  const auto safe = formats::check_replaceable({{given.page, formats::OutputKind::suspects_report}},
+                                               {&given.file, 1});
+  if (!safe) return safe;
   const auto outcomes = outcomes_for(given);
   if (!outcomes) return outcomes.error();
   const SuspectsReport report(*outcomes);

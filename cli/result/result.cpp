@@ -17,6 +17,7 @@
 #include "cli/common/table.hpp"
 #include "cli/result/comparison_report.hpp"
 #include "core/suggest.hpp"
+#include "formats/results/output_guard.hpp"
 #include "verify/compare/ensemble_files.hpp"
 #include "verify/compare/result_comparer.hpp"
 
@@ -168,6 +169,9 @@ struct EnsembleArguments {
 };
 
 int run_ensemble(const EnsembleArguments& arguments, const GlobalOptions& options) {
+  const auto safe =
+      formats::check_replaceable({{arguments.output, formats::OutputKind::ensemble_summary}});
+  if (!safe) return report_error(safe.error(), options);
   const auto runs = verify::compare::read_runs(arguments.runs);
   if (!runs) return report_error(runs.error(), options);
   const auto summary = validator::compare::summarize(*runs);

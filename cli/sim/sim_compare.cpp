@@ -10,7 +10,6 @@
 
 #include "base/os/atomic_file.hpp"
 #include "base/os/posix_file.hpp"
-#include "base/os/spare_inputs.hpp"
 #include "base/text/loose_text.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
@@ -18,6 +17,7 @@
 #include "cli/sim/scenario_options.hpp"
 #include "experiment/compare/comparison_outputs.hpp"
 #include "experiment/run/run_pool.hpp"
+#include "formats/results/output_guard.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -85,6 +85,9 @@ int run_comparison(const SimCompareArguments& given, const GlobalOptions& option
                          "give a second scenario, or --variant NAME:OPTION=VALUE"),
         options);
   }
+  const auto safe = formats::check_replaceable(
+      {{given.report, formats::OutputKind::comparison_report}}, given.scenarios);
+  if (!safe) return report_error(safe.error(), options);
   base::Diagnostics diagnostics;
   const auto comparison = experiment::compare_variants(variants, given.seeds, diagnostics);
   if (experiment::RunPool::is_helper()) return exit_done;
@@ -93,8 +96,7 @@ int run_comparison(const SimCompareArguments& given, const GlobalOptions& option
     if (!options.quiet) base::print_note("note", note);
   }
   if (!given.report.empty()) {
-    auto written = base::check_spares_inputs({given.report}, comparison->inputs);
-    if (written) written = base::make_folder_of(given.report);
+    auto written = base::make_folder_of(given.report);
     if (written) {
       written = base::write_file(given.report,
                                  experiment::to_page(*comparison, given.flags.command_line));

@@ -13,6 +13,7 @@
 #include "cli/sim/sim_batch.hpp"
 #include "cli/sim/sim_run.hpp"
 #include "experiment/run/run_pool.hpp"
+#include "experiment/run/sim_outputs.hpp"
 
 namespace nexa::cli {
 
@@ -79,6 +80,8 @@ std::optional<int> find_errors(const std::vector<std::string>& scenarios,
     if (const auto apart = check_files(scenario, inputs->spec.outputs, written_by); !apart) {
       diagnostics.add(apart.error());
     }
+    if (const auto safe = experiment::SimOutputs::check(*inputs, flags); !safe)
+      diagnostics.add(safe.error());
     if (!flags.check) continue;
     print_notes(*inputs, options);
     const std::string text = check_text(*inputs, options.json);

@@ -20,7 +20,6 @@
 
 #include "base/os/atomic_file.hpp"
 #include "base/os/file_beside.hpp"
-#include "base/os/spare_inputs.hpp"
 #include "base/text/plain_text.hpp"
 #include "base/text/shell.hpp"
 #include "base/text/words.hpp"
@@ -41,6 +40,7 @@
 #include "experiment/study/tuned_policy.hpp"
 #include "formats/config/tier_file.hpp"
 #include "formats/config/unused_settings.hpp"
+#include "formats/results/output_guard.hpp"
 #include "tier/catalog.hpp"
 
 namespace nexa::cli {
@@ -236,8 +236,6 @@ Result<void> begin(const formats::Study& study, formats::StudyJournal& journal,
                    experiment::StudyRuns& runs, const TuneFlags& flags) {
   const formats::JournalHeader header = header_of(study, journal);
   if (auto good = check_journal(journal, header, flags); !good) return good;
-  const std::vector<std::string> inputs = inputs_of(flags.study, study, journal);
-  if (auto safe = base::check_spares_inputs({flags.out, flags.report}, inputs); !safe) return safe;
   for (const std::string& file : {flags.out, flags.report}) {
     if (file.empty() || is_in_future_directory(file, journal)) continue;
     if (auto writable = base::AtomicFile::create(file); !writable) return writable.error();
@@ -258,6 +256,10 @@ core::Result<void> read_workloads(experiment::StudyRuns& runs, bool quiet) {
 /// A search finds unknown metrics and unused settings when it starts, and `--check` does so here.
 Result<void> check_study(KnownStudy& known, const TuneFlags& flags, const GlobalOptions& options) {
   const formats::Study& study = known.study;
+  const auto safe = formats::check_replaceable({{flags.out, formats::OutputKind::study_hdf5},
+                                                {flags.report, formats::OutputKind::study_report}},
+                                               inputs_of(flags.study, study, known.journal));
+  if (!safe) return safe;
   experiment::StudyRuns runs(study, known.journal, StopSignals::stop_wanted());
   if (auto fits = experiment::check_grid(study, runs.search_options()); !fits) return fits;
   for (const std::string& gap : experiment::gaps_of(study, runs.search_options())) {
@@ -354,9 +356,11 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
   base::Diagnostics diagnostics;
   auto known = read_study(flags.study, diagnostics);
   if (!known) return report_errors(diagnostics, options);
-  const std::vector<std::string> inputs = inputs_of(flags.study, known->study, known->journal);
-  if (auto safe = base::check_spares_inputs({flags.out, flags.scenario}, inputs); !safe)
-    return report_error(safe.error(), options);
+  const auto safe =
+      formats::check_replaceable({{flags.out, formats::OutputKind::tuned_policy},
+                                  {flags.scenario, formats::OutputKind::tuned_scenario}},
+                                 inputs_of(flags.study, known->study, known->journal));
+  if (!safe) return report_error(safe.error(), options);
   experiment::StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted());
   const experiment::StudyOutcome outcome = experiment::conclude(known->study, runs);
   const auto policy = experiment::tuned_policy(known->study, outcome, flags.point);
@@ -371,7 +375,8 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
     return report_error(written.error(), options);
   }
   if (!flags.scenario.empty()) {
-    const auto written = base::write_file(flags.scenario, policy->scenario);
+    const auto written =
+        base::write_file(flags.scenario, formats::tuned_scenario_heading + policy->scenario);
     if (!written) return report_error(written.error(), options);
   }
   return exit_done;

@@ -25,6 +25,7 @@
 #include "cli/common/wait_notices.hpp"
 #include "cli/slurm/check_text.hpp"
 #include "cli/slurm/slurm_submission.hpp"
+#include "formats/results/output_guard.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -260,6 +261,9 @@ int show_checks(const CheckArguments& given, const GlobalOptions& options) {
                                                  : "specify one such as 1234 or 1234_7"),
                         options);
   }
+  const auto safe =
+      formats::check_replaceable({{given.attestation, formats::OutputKind::attestations}});
+  if (!safe) return report_error(safe.error(), options);
   if (given.report) {
     return ask_daemon(
         given.daemon,

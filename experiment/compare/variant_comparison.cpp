@@ -365,7 +365,6 @@ class VariantRuns {
     workload_ = baseline->workload;
     groupings_ = groupings_of(baseline->workload, baseline->policies.site.get(), !is_synthetic_);
     add_notes(variants_.front().name, baseline->notes, {});
-    comparison_.inputs = baseline->paths();
     for (std::size_t index = 1; index < variants_.size(); ++index) {
       const std::string& name = variants_[index].name;
       const auto inputs = inputs_of(index, diagnostics_);
@@ -383,7 +382,6 @@ class VariantRuns {
         return false;
       }
       add_notes(name, inputs->notes, baseline->notes);
-      std::ranges::copy(inputs->paths(), std::back_inserter(comparison_.inputs));
       comparison_.variants.push_back(
           {name, inputs->policies.text, {}, {}, new_doubts(*baseline, *inputs)});
       samples_.emplace_back(workload_, groupings_);

@@ -45,8 +45,7 @@ struct VariantComparison {
   std::uint64_t jobs = 0;
   std::uint64_t seeds = 0;
   std::optional<double> recorded_wait_s;
-  SiteCheck site;                   ///< of the baseline
-  std::vector<std::string> inputs;  ///< the files that were read
+  SiteCheck site;  ///< of the baseline
   std::vector<std::string> notes;
   std::vector<VariantResult> variants;
 };

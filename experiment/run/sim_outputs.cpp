@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/os/posix_file.hpp"
-#include "base/os/spare_inputs.hpp"
+#include "formats/results/output_guard.hpp"
 #include "formats/results/site_json.hpp"
 
 namespace nexa::experiment {
@@ -35,17 +35,27 @@ Result<std::unique_ptr<SimOutputs>> SimOutputs::open(const SimInputs& inputs, co
   return outputs;
 }
 
+Result<void> SimOutputs::check(const SimInputs& inputs, const SimFlags& flags) {
+  using Kind = formats::OutputKind;
+  const formats::OutputFiles& names = inputs.spec.outputs;
+  const auto in_csv = [&](const char* name) { return names.csv.empty() ? "" : names.csv + name; };
+  return formats::check_replaceable({{names.report, Kind::run_report},
+                                     {names.hdf5, Kind::run_hdf5},
+                                     {names.json, Kind::run_summary},
+                                     {in_csv("/jobs.csv"), Kind::jobs_csv},
+                                     {in_csv("/meta.json"), Kind::run_meta},
+                                     {flags.event_log, Kind::event_log},
+                                     {flags.ledger, Kind::simulated_ledger},
+                                     {flags.save_inferred, Kind::inferred_settings}},
+                                    inputs.paths());
+}
+
 Result<void> SimOutputs::open_files(const SimFlags& flags) {
   const formats::OutputFiles& names = inputs_.spec.outputs;
   return in_turn(
-      [&] {
-        return base::check_spares_inputs(
-            {names.report, names.hdf5, names.json, flags.event_log, flags.ledger,
-             flags.save_inferred, names.csv.empty() ? "" : names.csv + "/jobs.csv"},
-            inputs_.paths());
-      },
-      [&] { return open_text(report_file_, names.report); }, [&] { return open_hdf5(names.hdf5); },
-      [&] { return open_csv(names.csv); }, [&] { return open_text(json_file_, names.json); },
+      [&] { return check(inputs_, flags); }, [&] { return open_text(report_file_, names.report); },
+      [&] { return open_hdf5(names.hdf5); }, [&] { return open_csv(names.csv); },
+      [&] { return open_text(json_file_, names.json); },
       [&] { return open_event_log(flags.event_log); }, [&] { return open_ledger(flags.ledger); },
       [&] { return save_inferred(flags.save_inferred); },
       [&] {

@@ -32,6 +32,9 @@ class SimOutputs final : public simulator::ResultSink, private scheduler::Record
                                                         const formats::RunMeta& meta,
                                                         std::atomic<bool>& stop);
 
+  /// The part of `open` that touches no file. Errors: those of `formats::check_replaceable`.
+  static core::Result<void> check(const SimInputs& inputs, const SimFlags& flags);
+
   /// True if a file wants the nodes and times of each job.
   [[nodiscard]] bool wants_jobs() const { return csv_ || hdf5_ || report_; }
   [[nodiscard]] bool wants_load() const { return hdf5_ || report_; }

@@ -4,6 +4,7 @@
 #include <hdf5.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <utility>
@@ -85,6 +86,23 @@ Result<void> OutputFile::commit(bool complete) {
     return located(last_error("flush and close the file"));
   if (auto done = sync_file(partial.writable()); !done) return done;
   return partial.commit();
+}
+
+std::string format_of_file(const std::string& path) {
+  prepare_library();
+  const Handle access(H5Pcreate(H5P_FILE_ACCESS));
+  if (!disable_locking(access)) return {};
+  const Handle file(H5Fopen(path.c_str(), H5F_ACC_RDONLY, access.get()));
+  const Handle attribute(file.is_valid() ? H5Aopen(file.get(), "format", H5P_DEFAULT) : -1);
+  if (!attribute.is_valid()) return {};
+  const Handle type(H5Aget_type(attribute.get()));
+  const Handle space(H5Aget_space(attribute.get()));
+  std::array<char, 64> text{};
+  const bool is_read =
+      H5Tget_class(type.get()) == H5T_STRING && H5Tis_variable_str(type.get()) == 0 &&
+      H5Tget_size(type.get()) < text.size() && H5Sget_simple_extent_npoints(space.get()) == 1 &&
+      H5Aread(attribute.get(), type.get(), text.data()) >= 0;
+  return is_read ? text.data() : "";
 }
 
 }  // namespace nexa::formats::hdf5

@@ -20,4 +20,7 @@ struct OutputFile {
   [[nodiscard]] core::Error located(const core::Error& error) const;
 };
 
+/// The attribute `format` of a file that nexapod has written; empty for any other file.
+std::string format_of_file(const std::string& path);
+
 }  // namespace nexa::formats::hdf5

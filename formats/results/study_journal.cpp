@@ -10,6 +10,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "formats/results/output_guard.hpp"
+
 namespace nexa::formats {
 namespace {
 
@@ -32,13 +34,9 @@ JournalRun journal_run_of(const Json& line) {
 }  // namespace
 
 Result<StudyJournal> StudyJournal::read(const std::string& path) {
+  if (auto own = check_replaceable({{path, OutputKind::study_journal}}); !own) return own.error();
   StudyJournal journal(path);
   if (auto done = journal.refresh(); !done) return done.error();
-  if (journal.header_.empty() && journal.read_ > 0) {
-    return core::make_error(core::ErrorCode::corrupt,
-                            fmt::format("'{}' is not a study journal", path),
-                            "set 'journal' to a different file");
-  }
   return journal;
 }
 
