@@ -285,6 +285,10 @@ paths:
           in: query
           description: Only report what would run
           schema: {type: boolean}
+        - name: directory
+          in: query
+          description: The project's directory. With the user and the name, it identifies the workflow
+          schema: {type: string}
         - name: force
           in: query
           description: Steps that run even if they are unchanged, separated by commas
@@ -1737,6 +1741,7 @@ components:
       type: object
       required: [name, user, submitted_us, steps]
       properties:
+        directory: {type: string}
         name: {type: string}
         user: {type: string}
         submitted_us: {type: integer}

@@ -24,6 +24,7 @@
 #include "formats/job/output_patterns.hpp"
 #include "isolation/sandbox/job_sandbox.hpp"
 #include "isolation/sandbox/oci_image.hpp"
+#include "isolation/sandbox/software_digest.hpp"
 #include "protocol/control_job.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/commit.hpp"
@@ -163,19 +164,28 @@ class Executor {
   }
 
  private:
+  core::Result<void> identify_software(const isolation::JobRun& run) {
+    for (const isolation::SoftwareDirectory& software : run.software) {
+      const auto opened = isolation::open_software(software, run.secrets);
+      if (!opened) return opened.error();
+      const auto digest = isolation::software_digest(opened->real_path, task_.images);
+      if (!digest) return digest.error();
+      software_.push_back({.name = "software:" + software.path,
+                           .uri = "file://" + opened->real_path,
+                           .sha256 = *digest});
+    }
+    return {};
+  }
+
   Ending run_sandboxed(isolation::JobRun run, const base::SigningKey& key) {
     const SandboxInputs inputs(folder_.file("unpacked"));
     auto staged = inputs.provide(task_.inputs);
     if (!staged) return failure_of_source(staged.error());
     run.inputs = std::move(*staged);
+    if (auto known = identify_software(run); !known) return failure_of_source(known.error());
     auto ran = isolation::run_job_sandboxed(run);
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_source(ran.error());
-    for (const isolation::JobStage::Software& software : ran->stage.software()) {
-      software_.push_back({.name = "software:" + software.path,
-                           .uri = "file://" + software.real_path,
-                           .sha256 = software.listing});
-    }
     const isolation::SandboxedRun& outcome = ran->outcome;
     if (outcome.end != isolation::JobEnd::exited || outcome.status != 0) {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();

@@ -3,13 +3,33 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <filesystem>
 #include <utility>
 #include <vector>
 
+#include "base/text/source.hpp"
 #include "base/text/words.hpp"
 #include "cli/job/input_upload.hpp"
 
 namespace nexa::cli {
+namespace {
+
+/// The real directory of a workflow file, with `%XX` for each byte that is not UTF-8.
+std::string directory_of_workflow(const std::string& file) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;  // the file has just been read
+  const std::string path = fs::canonical(fs::absolute(file, ignored).parent_path(), ignored);
+  std::string text;
+  for (std::string_view rest = path; !rest.empty();) {
+    const std::size_t length = base::utf8_length(rest);
+    text += length != 0 ? std::string(rest.substr(0, length))
+                        : fmt::format("%{:02X}", static_cast<unsigned char>(rest.front()));
+    rest.remove_prefix(length != 0 ? length : 1);
+  }
+  return text;
+}
+
+}  // namespace
 
 core::Result<Answered> WorkflowSubmission::prepare(DaemonLink& link) {
   constexpr std::size_t most_bytes_in_request = std::size_t{512} << 10;
@@ -29,6 +49,7 @@ core::Result<Answered> WorkflowSubmission::prepare(DaemonLink& link) {
     description = Answered{{"upload", *digest}};
   }
   return Answered{{"description", std::move(description)},
+                  {"directory", directory_of_workflow(given_.file)},
                   {"dry_run", given_.is_dry_run},
                   {"force", fmt::format("{}", fmt::join(given_.forced, ","))},
                   {"task_lists", fmt::format("{}", fmt::join(lists, ","))}};

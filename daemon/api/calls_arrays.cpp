@@ -101,8 +101,9 @@ Json array_rows(const Cluster& cluster, const std::string& user, bool all) {
 Json workflow_rows(const Cluster& cluster, const std::string& user, bool all) {
   Json rows = Json::array();
   for (const auto& [key, steps] : cluster.arrays().workflows) {
-    if (!user.empty() && key.first != user) continue;
-    Json row{{"name", key.second}, {"user", key.first}, {"steps", Json::array()}};
+    if (!user.empty() && key.user != user) continue;
+    Json row{{"name", key.name}, {"user", key.user}, {"steps", Json::array()}};
+    if (key.directory) row["directory"] = *key.directory;
     core::Time submitted{};
     bool is_open = false;
     for (const WorkflowStep& step : steps) {

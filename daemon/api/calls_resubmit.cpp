@@ -59,6 +59,7 @@ class Resubmission {
     asked.common = old.description;
     asked.indexes = {old.array_index};
     asked.handling.may_await_credits = old.handling.may_await_credits;
+    asked.handling.workflow_directory = old.handling.workflow_directory;
     for (core::JobDependency& earlier : asked.common.after) {
       earlier.job = successor_of(core::JobId{earlier.job}).value;
     }

@@ -118,7 +118,7 @@ void submit_request(const Call& call, const SoftwareVersions& software, SubmitRe
     done = keep_accepted_tasks(call, software, request.rerun, asked);
   if (!done) return refuse(call, done.error(), done.error().where.file);
   if (request.reuse.value != 0) reuse_earlier(call, software, request.reuse, asked);
-  asked.handling.software = software.precise_digest(asked.common);
+  asked.handling.software = software.digest_of(asked.common);
   asked.handling.may_await_credits =
       !asked.superseded.empty() ||
       (asked.common.array && call.events.cluster().setup().prepaid_tasks);

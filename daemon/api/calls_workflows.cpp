@@ -21,6 +21,7 @@ using Json = nlohmann::ordered_json;
 
 struct WorkflowRequest {
   std::string name;
+  std::string directory;
   bool is_dry_run = false;
   std::vector<std::string> steps;
   std::vector<core::JobDescription> jobs;  ///< of these steps
@@ -65,6 +66,8 @@ bool read_workflow_request(const Call& call, WorkflowRequest& request) {
   const auto fields = [&](base::JsonRecord& json) {
     json.field("description", description);
     if (json.has("dry_run")) json.field("dry_run", request.is_dry_run);
+    if (json.has("directory")) json.field("directory", request.directory);
+    json.require(request.directory.size() <= 4096, "directory", "a text of at most 4096 bytes");
     if (json.has("force")) json.field("force", forced);
     if (json.has("task_lists")) json.field("task_lists", lists);
   };
@@ -97,7 +100,8 @@ std::string stop_offsite_jobs(const Call& call, const WorkflowRequest& request) 
   std::vector<core::JobId> open;
   for (const auto& [id, job] : call.events.cluster().jobs()) {
     if (!job.decided && job.description.offsite && job.user == call.caller.user &&
-        on_site.contains(job.description.name))
+        on_site.contains(job.description.name) &&
+        job.handling.workflow_directory.value_or(request.directory) == request.directory)
       open.push_back(id);
   }
   if (open.empty() || request.is_dry_run) return {};
@@ -107,7 +111,8 @@ std::string stop_offsite_jobs(const Call& call, const WorkflowRequest& request) 
 }
 
 void submit_workflow(const Call& call, const SoftwareVersions& software, WorkflowRequest& request) {
-  WorkflowPlan plan(call, software, request.name, request.is_dry_run);
+  WorkflowPlan plan(call, software, {call.caller.user, request.name, request.directory},
+                    request.is_dry_run);
   for (std::size_t i = 0; i < request.steps.size(); ++i) {
     const std::string& step = request.steps[i];
     const auto added = plan.add(step, request.jobs[i], request.options[step]);

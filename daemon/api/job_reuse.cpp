@@ -139,7 +139,7 @@ void reuse_earlier(const Call& call, const SoftwareVersions& software, core::Job
   drop_kept_indexes(asked);
   asked.reused = earlier.value;
   if (asked.common.array) asked.rerun = earlier.value;
-  if (asked.common.software.empty() || software.precise_digest(asked.common)) return;
+  if (asked.common.software.empty() || software.digest_of(asked.common)) return;
   asked.warn("unseen_software", "/software",
              "nexad cannot list this software, so earlier results are kept even if it has changed",
              "after an upgrade, pass --force STEP");

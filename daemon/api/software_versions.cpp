@@ -8,6 +8,7 @@
 #include "daemon/api/calls.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/software_rules.hpp"
+#include "isolation/sandbox/software_digest.hpp"
 
 namespace nexa::daemon {
 
@@ -25,13 +26,12 @@ void SoftwareVersions::look_up(Call&& call, const std::vector<core::JobDescripti
   const auto found = std::make_shared<SoftwareVersions>();
   const auto asked = std::make_shared<const Call>(std::move(call));
   (*thread)->run(
-      [found, wanted, state = asked->events.state().path()] {
+      [found, wanted, state = asked->events.state()] {
         for (const auto& [path, directory] : wanted) {
-          const auto opened = isolation::open_software(directory, {state});
+          const auto opened = isolation::open_software(directory, {state.path()});
           if (!opened) continue;
-          const auto attested = isolation::software_listing_digest(opened->real_path, path);
-          const auto precise = isolation::software_listing_digest(opened->real_path, path, true);
-          if (attested && precise) found->by_path_[path] = {*attested, *precise};
+          const auto digest = isolation::software_digest(opened->real_path, state.images());
+          if (digest) found->by_path_[path] = *digest;
         }
       },
       [found, asked, then = std::move(then)] {
@@ -39,27 +39,26 @@ void SoftwareVersions::look_up(Call&& call, const std::vector<core::JobDescripti
       });
 }
 
-std::optional<core::Digest> SoftwareVersions::precise_digest(
-    const core::JobDescription& job) const {
+std::optional<core::Digest> SoftwareVersions::digest_of(const core::JobDescription& job) const {
   std::string all;
   for (const std::string& written : job.software) {
     const auto found = by_path_.find(formats::job::software_path(written));
     if (found == by_path_.end()) return std::nullopt;
-    all += core::to_hex(found->second.precise);
+    all += core::to_hex(found->second);
   }
   return all.empty() ? std::nullopt : std::optional(base::sha256(all));
 }
 
 bool SoftwareVersions::has_changed_since(const EventSink& events, const JobRecord& job) const {
   // Software that cannot be listed now is unknown, which is no reason to cancel a job.
-  const auto now = precise_digest(job.description);
+  const auto now = digest_of(job.description);
   if (job.handling.software && now && job.handling.software != now) return true;
   if (job.description.software.empty() || job.canonical().value == 0) return false;
   const auto result = attested_result(events.files_of(job, *job.find(job.canonical())));
   return !result || std::ranges::any_of(by_path_, [&](const auto& directory) {
     const auto used = std::ranges::find(result->materials, "software:" + directory.first,
                                         &verify::Material::name);
-    return used != result->materials.end() && used->sha256 != directory.second.attested;
+    return used != result->materials.end() && used->sha256 != directory.second;
   });
 }
 

@@ -31,15 +31,16 @@ std::vector<protocol::RunReason> main_reasons(const std::map<std::string, std::u
 
 }  // namespace
 
-WorkflowPlan::WorkflowPlan(const Call& call, const SoftwareVersions& software, std::string name,
+WorkflowPlan::WorkflowPlan(const Call& call, const SoftwareVersions& software, WorkflowKey key,
                            bool is_dry_run)
     : call_(call),
       software_(software),
-      name_(std::move(name)),
+      key_(std::move(key)),
       is_dry_run_(is_dry_run),
       next_id_(call.events.cluster().next_job().value) {
   const auto& workflows = call.events.cluster().arrays().workflows;
-  const auto known = workflows.find({call.caller.user, name_});
+  has_unknown_past_ = !workflows.contains(key_);
+  const auto known = workflows.find(has_unknown_past_ ? WorkflowKey{key_.user, key_.name} : key_);
   if (known == workflows.end()) return;
   for (const WorkflowStep& step : known->second) earlier_[step.name] = step.job;
 }
@@ -63,7 +64,8 @@ core::Result<void> WorkflowPlan::add(const std::string& step, core::JobDescripti
                        "let each task do more");
   }
   asked.handling.may_await_credits = true;
-  asked.handling.software = software_.precise_digest(asked.common);
+  asked.handling.workflow_directory = key_.directory;
+  asked.handling.software = software_.digest_of(asked.common);
   if (options.is_forced) {
     asked.reasons["forced"] = static_cast<std::uint32_t>(asked.indexes.size());
   } else {
@@ -145,17 +147,17 @@ void WorkflowPlan::assign_ids(Step& step) {
 }
 
 std::vector<core::JobId> WorkflowPlan::superseded() const {
-  std::set<std::string> names;
+  if (has_unknown_past_) return {};
+  std::set<core::JobId> own;
   std::set<core::JobId> kept;
-  for (const auto& [step, job] : earlier_) names.insert(name_ + '.' + step);
+  for (const auto& [step, job] : earlier_) own.insert(job);
   for (const Step& step : steps_) {
     for (const ArrayTask& task : step.asked.kept) kept.insert(task.job);
   }
   std::vector<core::JobId> open;
   for (const auto& [id, job] : call_.events.cluster().jobs()) {
-    if (!job.decided && !job.batch_job && job.user == call_.caller.user &&
-        names.contains(job.description.name) && !kept.contains(id))
-      open.push_back(id);
+    const core::JobId first = job.array_first == 0 ? id : core::JobId{job.array_first};
+    if (!job.decided && own.contains(first) && !kept.contains(id)) open.push_back(id);
   }
   return open;
 }
@@ -171,10 +173,11 @@ core::Result<void> WorkflowPlan::submit() const {
       local != nullptr && next_id_ != call_.events.cluster().next_job().value) {
     if (auto able = local->check(); !able) return able;
   }
-  WorkflowDefined workflow{call_.caller.user, name_, {}};
+  WorkflowDefined workflow{key_.user, key_.name, {}, key_.directory};
   std::vector<const AskedJobs*> all;
   for (const Step& step : steps_) {
     all.push_back(&step.asked);
+    if (has_unknown_past_ && !step.asked.kept.empty()) workflow.adopts = true;
     workflow.steps.push_back({step.reply.step, core::JobId{step.reply.job}});
   }
   grant_missing_credits(call_, worst_case_);

@@ -21,7 +21,7 @@ class WorkflowPlan {
   };
 
   /// `call` and `software` must outlive this.
-  WorkflowPlan(const Call& call, const SoftwareVersions& software, std::string name,
+  WorkflowPlan(const Call& call, const SoftwareVersions& software, WorkflowKey key,
                bool is_dry_run);
 
   /// After the steps that it needs. In errors, `where.file` is a JSON Pointer into `job`.
@@ -46,8 +46,11 @@ class WorkflowPlan {
 
   const Call& call_;
   const SoftwareVersions& software_;
-  std::string name_;
+  WorkflowKey key_;
   bool is_dry_run_;
+  /// `earlier_` is of a workflow without a directory. It may be another project's, so its results
+  /// are reused, but its jobs are not cancelled.
+  bool has_unknown_past_ = false;
   std::map<std::string, core::JobId> earlier_;
   std::vector<Step> steps_;
   std::map<std::string, formats::StepJob> jobs_;

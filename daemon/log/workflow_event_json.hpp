@@ -13,6 +13,9 @@ inline void fields(base::JsonRecord& json, JobHandling& handling) {
   }
   if (json.has("software", handling.software.has_value()))
     json.field("software", handling.software ? *handling.software : handling.software.emplace());
+  if (auto& directory = handling.workflow_directory;
+      json.has("workflow_directory", directory.has_value()))
+    json.field("workflow_directory", directory ? *directory : directory.emplace());
 }
 
 inline void fields(base::JsonRecord& json, ArrayDefined& event) {
@@ -27,6 +30,9 @@ inline void fields(base::JsonRecord& json, ArrayDefined& event) {
 inline void fields(base::JsonRecord& json, WorkflowDefined& event) {
   json.field("user", event.user);
   json.field("name", event.name);
+  if (json.has("directory", event.directory.has_value()))
+    json.field("directory", event.directory ? *event.directory : event.directory.emplace());
+  if (json.has("adopts", event.adopts)) json.field("adopts", event.adopts);
   json.list("steps", event.steps, [](base::JsonRecord& item, WorkflowStep& step) {
     item.field("name", step.name);
     item.field("job", step.job.value);

@@ -17,7 +17,7 @@ auto task_at_least(Tasks& tasks, std::uint32_t index) {
       [](const ArrayTask& task, std::uint32_t wanted) { return task.index < wanted; });
 }
 
-std::pair<std::string, std::string> workflow_key(const JobRecord& job) {
+WorkflowKey workflow_key(const JobRecord& job) {
   return {job.user, job.description.name.substr(0, job.description.name.rfind('.'))};
 }
 
@@ -28,7 +28,8 @@ auto step_of_job(Workflows& workflows, const JobRecord& job)
   const std::string& name = job.description.name;
   // The names of both the workflow and the step may have dots.
   for (std::size_t dot = name.find('.'); dot != std::string::npos; dot = name.find('.', dot + 1)) {
-    const auto workflow = workflows.find({job.user, name.substr(0, dot)});
+    const auto workflow =
+        workflows.find({job.user, name.substr(0, dot), job.handling.workflow_directory});
     if (workflow == workflows.end()) continue;
     const auto step =
         std::ranges::find(workflow->second, name.substr(dot + 1), &WorkflowStep::name);
@@ -104,7 +105,8 @@ core::Result<void> Arrays::define(const Cluster& cluster, const ArrayDefined& ev
 
 void Arrays::define(const WorkflowDefined& event) {
   constexpr std::size_t most_steps = 2000;
-  std::vector<WorkflowStep>& steps = workflows[{event.user, event.name}];
+  if (event.adopts) workflows.erase(WorkflowKey{event.user, event.name});
+  std::vector<WorkflowStep>& steps = workflows[{event.user, event.name, event.directory}];
   for (WorkflowStep& former : std::exchange(steps, event.steps)) {
     if (steps.size() >= most_steps ||
         std::ranges::count(event.steps, former.name, &WorkflowStep::name) != 0)

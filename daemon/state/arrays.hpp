@@ -34,12 +34,22 @@ struct ArrayRecord {
   void put(const JobRecord& job);
 };
 
+/// What identifies a workflow.
+struct WorkflowKey {
+  std::string user;
+  std::string name;
+  /// On the submitter's machine; nexad only compares it. None if release 0.4 or earlier took the
+  /// workflow, or if its steps came one by one.
+  std::optional<std::string> directory{};
+  friend auto operator<=>(const WorkflowKey&, const WorkflowKey&) = default;
+};
+
 /// By the ID of the first job. Arrays of releases up to 0.2.0 are missing after a snapshot of
 /// those.
 struct Arrays {
   std::map<core::JobId, ArrayRecord> by_id;
-  /// By user and name. A job named `WORKFLOW.STEP` is the latest run of that step.
-  std::map<std::pair<std::string, std::string>, std::vector<WorkflowStep>> workflows;
+  /// A job named `WORKFLOW.STEP`, with the same directory, is the latest run of that step.
+  std::map<WorkflowKey, std::vector<WorkflowStep>> workflows;
 
   /// Any job that was taken, with `JobAsked::steps`.
   void add(const Cluster& cluster, const JobRecord& job, const std::vector<std::string>& steps);

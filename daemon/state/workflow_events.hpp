@@ -17,7 +17,8 @@ struct JobHandling {
   bool awaits_staging = false;     ///< it is held until `InputsStaged`
   bool may_await_credits = false;  ///< without credits it is held, and does not fail
   bool unbuffers_python = false;
-  std::optional<core::Digest> software{};  ///< see `SoftwareVersions::precise_digest`
+  std::optional<core::Digest> software{};           ///< see `SoftwareVersions::digest_of`
+  std::optional<std::string> workflow_directory{};  ///< of the workflow whose step it is
   friend bool operator==(const JobHandling&, const JobHandling&) = default;
 };
 
@@ -37,6 +38,8 @@ struct WorkflowDefined {
   std::string user;
   std::string name;
   std::vector<WorkflowStep> steps;
+  std::optional<std::string> directory{};  ///< none up to release 0.4
+  bool adopts = false;  ///< it keeps jobs of the workflow of its name that has no directory
 };
 
 /// The outputs of earlier jobs are ready for the job's replicas.

@@ -273,10 +273,7 @@ Result<void> JobStage::place_software(const std::string& path, const OpenSoftwar
     if (!formats::job::is_within(inside, "/etc")) continue;
     std::filesystem::create_directories(folder_ + inside, ignored);
   }
-  const auto listing = software_listing_digest(source, path);
-  if (!listing) return listing.error();
-  software_.push_back(
-      {.source = source, .path = path, .real_path = tree.real_path, .listing = *listing});
+  software_.push_back({.source = source, .path = path, .real_path = tree.real_path});
   return {};
 }
 

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "core/bytes/digest.hpp"
 #include "core/result.hpp"
 #include "isolation/sandbox/software_directory.hpp"
 
@@ -65,7 +64,6 @@ class JobStage {
     std::string source;     ///< where this process finds it
     std::string path;       ///< as the job names it
     std::string real_path;  ///< the same without symbolic links
-    core::Digest listing;   ///< see `software_listing_digest`
   };
   [[nodiscard]] const std::vector<Software>& software() const { return software_; }
 

@@ -4,21 +4,17 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
-#include "base/crypto/sha256.hpp"
 #include "formats/job/software_rules.hpp"
 
 namespace nexa::isolation {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t most_software_files = 1'000'000;
 
 core::Error software_refused(const std::string& path, const std::string& why, std::string hint) {
   return core::make_error(core::ErrorCode::refused,
@@ -66,30 +62,6 @@ core::Result<OpenSoftware> open_software(const SoftwareDirectory& software,
   }
   if (!at.is_open()) return software_unreadable(software.path, errno);
   return OpenSoftware{.directory = std::move(at), .real_path = real.string()};
-}
-
-core::Result<core::Digest> software_listing_digest(const std::string& directory,
-                                                   const std::string& name, bool is_precise) {
-  std::vector<std::string> lines;
-  std::error_code error;
-  fs::recursive_directory_iterator at(directory, fs::directory_options::skip_permission_denied,
-                                      error);
-  for (; !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
-    struct stat status {};
-    if (::lstat(at->path().c_str(), &status) != 0 || S_ISDIR(status.st_mode)) continue;
-    if (lines.size() == most_software_files) {
-      return software_refused(name, fmt::format("has more than {} files", most_software_files),
-                              "specify the subdirectories that the job needs");
-    }
-    lines.push_back(fmt::format("{} {} {}", at->path().native().substr(directory.size() + 1),
-                                status.st_size, status.st_mtim.tv_sec));
-    if (is_precise) lines.back() += fmt::format(".{:09}", status.st_mtim.tv_nsec);
-  }
-  if (error) return software_unreadable(name, error.value());
-  std::sort(lines.begin(), lines.end());
-  std::string listing;
-  for (const std::string& line : lines) listing.append(line).push_back('\n');
-  return base::sha256(listing);
 }
 
 }  // namespace nexa::isolation

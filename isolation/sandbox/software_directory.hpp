@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "base/os/posix_file.hpp"
-#include "core/bytes/digest.hpp"
 #include "core/result.hpp"
 
 namespace nexa::isolation {
@@ -27,13 +26,5 @@ struct OpenSoftware {
 /// Errors: `refused`.
 core::Result<OpenSoftware> open_software(const SoftwareDirectory& software,
                                          const std::vector<std::string>& secrets);
-
-/// Identifies an installation without reading its files: the SHA-256 of what
-/// `find . ! -type d -printf '%P %s %Ts\n' | LC_ALL=C sort` prints in `directory`. `name` is for
-/// messages. Errors: `refused` for more than a million files, or if it cannot be listed.
-/// `is_precise` adds the fractions of seconds, which copies on several nodes may not share.
-core::Result<core::Digest> software_listing_digest(const std::string& directory,
-                                                   const std::string& name,
-                                                   bool is_precise = false);
 
 }  // namespace nexa::isolation

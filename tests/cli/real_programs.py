@@ -165,7 +165,9 @@ class PrivateCluster(RunTest):
             envelope = json.loads(archive.extractfile("2.intoto.jsonl").readline())
         statement = json.loads(base64.b64decode(envelope["payload"]))
         listing = subprocess.check_output(
-            r"find . ! -type d -printf '%P %s %Ts\n' | LC_ALL=C sort", shell=True, cwd=tool)
+            r"find . -type f -readable -exec sha256sum -z {} \; -perm /111 "
+            r"-printf 'executable %p\0' -o -type l -printf 'link %p -> %l\0' | LC_ALL=C sort -z",
+            shell=True, cwd=tool)
         self.assertEqual(statement["predicate"]["buildDefinition"]["resolvedDependencies"],
                          [{"name": f"software:{tool}", "uri": f"file://{tool.resolve()}",
                            "digest": {"sha256": hashlib.sha256(listing).hexdigest()}}])

@@ -151,20 +151,23 @@ class Client:
         return [one["job"] for one in submitted["jobs"]]
 
     def submit_workflow(self, workflow: Mapping[str, Any],
-                        force: Sequence[str] = ()) -> dict[str, int | str]:
+                        force: Sequence[str] = (),
+                        directory: str | os.PathLike[str] = ".") -> dict[str, int | str]:
         """Submits the keys of a workflow file, whole or not at all. Unchanged steps run only if
-        `force` names them. Returns for each step its job's ID, or the selector of its array."""
+        `force` names them. Returns for each step its job's ID, or the selector of its array.
+        The workflow's name and `directory` identify it."""
         for key in workflow.keys() - {"name", "steps"}:
             warnings.warn(f"'{key}' has no effect outside a step", stacklevel=2)
-        steps = self._submitter.workflow(workflow, force, dry_run=False)["steps"]
+        steps = self._submitter.workflow(workflow, force, directory, dry_run=False)["steps"]
         for step in steps:
             _pass_on_warnings(step, f"step {step['step']}: ")
         return {step["step"]: f"{step['job']}_all" if step["array"] else step["job"]
                 for step in steps}
 
-    def plan_workflow(self, workflow: Mapping[str, Any], force: Sequence[str] = ()) -> Document:
+    def plan_workflow(self, workflow: Mapping[str, Any], force: Sequence[str] = (),
+                      directory: str | os.PathLike[str] = ".") -> Document:
         """A dry run of `submit_workflow`: its `steps` say how many jobs would run, and why."""
-        return self._submitter.workflow(workflow, force, dry_run=True)
+        return self._submitter.workflow(workflow, force, directory, dry_run=True)
 
     def _table(self, tasks: int | str) -> TaskTable:
         path = f"/arrays/{quote(str(tasks), safe='')}/table"

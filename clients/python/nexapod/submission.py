@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import json
 import os
+import re
 import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -135,14 +136,17 @@ class Submitter:
         return self._post("/jobs", _json(prepared), {"rerun": rerun, "task_list": tasks})
 
     def workflow(self, workflow: Mapping[str, Any], force: Sequence[str],
-                 dry_run: bool) -> Document:
+                 directory: str | os.PathLike[str], dry_run: bool) -> Document:
         steps, lists = {}, []
         for name, step in workflow["steps"].items():
             steps[name], tasks = self._prepared(step)
             steps[name].pop("name", None)
             if tasks:
                 lists.append(f"{name}:{tasks}")
-        query = {"dry_run": dry_run, "task_lists": ",".join(lists),
+        # As `nexa` writes it: with %XX for each byte that is not UTF-8.
+        origin = re.sub("[\udc80-\udcff]", lambda byte: f"%{ord(byte[0]) - 0xdc00:02X}",
+                        os.path.realpath(directory))
+        query = {"dry_run": dry_run, "task_lists": ",".join(lists), "directory": origin,
                  "force": force if isinstance(force, str) else ",".join(force)}
         try:
             return self._post("/workflows", _json({"name": workflow["name"], "steps": steps}),
