@@ -34,22 +34,23 @@ std::string health_text(const std::vector<HealthCondition>& conditions,
   return table.text(options) + (options.parsable || help.empty() ? "" : '\n' + help);
 }
 
-/// With `only_clock`, the text leaves out the other conditions.
-int show_health(const HealthArguments& given, bool only_clock, const GlobalOptions& options) {
-  const char* const call = given.confirms ? "clock.confirm" : "health.list";
+/// `only` names the one condition that the text shows, and that `--confirm` applies to; empty: all.
+int show_health(const HealthArguments& given, const std::string& only,
+                const GlobalOptions& options) {
+  const std::string call = given.confirms ? only + ".confirm" : "health.list";
   Answered with = Answered::object();
-  if (given.confirms) with["no_downtime"] = given.no_downtime;
+  if (given.no_downtime) with["no_downtime"] = true;
   auto link = connect_daemon(given.daemon, options);
   const auto answer = link ? link->client.call(call, std::move(with)) : link.error();
   if (!answer) return report_call_error(answer.error(), options);
   auto conditions = conditions_in(answer->result);
   if (!conditions) return report_error(conditions.error(), options);
-  std::erase_if(*conditions, [&](const auto& one) { return only_clock && one.name != "clock"; });
+  std::erase_if(*conditions, [&](const auto& one) { return !only.empty() && one.name != only; });
   const bool has_problem = std::ranges::any_of(*conditions, [](const HealthCondition& condition) {
     return condition.state == HealthCondition::State::problem;
   });
   const Question question{
-      .call = call, .schema = "nexa.health/1", .needs = {}, .text = [&](const Answered&) {
+      .call = call.c_str(), .schema = "nexa.health/1", .needs = {}, .text = [&](const Answered&) {
         return health_text(*conditions, options);
       }};
   const int code = print_answer(question, answer->result, options);
@@ -66,7 +67,7 @@ void add_cluster_health_commands(CLI::App& cluster, CommandContext& context) {
                                  "Examples:\n  nexa cluster health\n  nexa cluster health --json");
   add_daemon_options(*health, given->daemon);
   health->callback(
-      [given, &context] { context.exit_code = show_health(*given, false, context.options); });
+      [given, &context] { context.exit_code = show_health(*given, "", context.options); });
   CLI::App* clock = add_command(
       cluster, "clock", "Show nexad's clock, or confirm it after a jump",
       "After a large jump, retention and billing wait until the clock is right again, or until "
@@ -81,7 +82,16 @@ void add_cluster_health_commands(CLI::App& cluster, CommandContext& context) {
       ->needs(confirm);
   add_daemon_options(*clock, given->daemon);
   clock->callback(
-      [given, &context] { context.exit_code = show_health(*given, true, context.options); });
+      [given, &context] { context.exit_code = show_health(*given, "clock", context.options); });
+  CLI::App* restore = add_command(
+      cluster, "restore", "Show what a restore has suspended, or let it work again",
+      "A restore suspends all tokens and agents, because some may have been revoked after the\n"
+      "backup. Revoke those again, and then confirm the others.\n\n"
+      "Examples:\n  nexa cluster restore\n  nexa cluster restore --confirm");
+  restore->add_flag("--confirm", given->confirms, "The remaining tokens and agents may work again");
+  add_daemon_options(*restore, given->daemon);
+  restore->callback(
+      [given, &context] { context.exit_code = show_health(*given, "restore", context.options); });
 }
 
 }  // namespace nexa::cli

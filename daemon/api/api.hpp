@@ -87,6 +87,8 @@ class Api {
   /// By the address at which it is served: the date at which a certificate expires.
   std::map<std::string, core::Time> certificates;
   const SlurmBilling* billing = nullptr;
+  /// Reads the cluster file again, and logs any error.
+  std::function<void()> reload = [] {};
 
  private:
   struct Waiting {

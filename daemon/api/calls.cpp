@@ -13,6 +13,7 @@
 #include "base/text/values.hpp"
 #include "core/build_info.hpp"
 #include "core/suggest.hpp"
+#include "daemon/api/calls_restore.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -22,6 +23,12 @@ using Json = nlohmann::ordered_json;
 /// What a caller over HTTP needs. On the Unix socket, a user may make all calls but an agent's.
 /// Handlers then check whose job, node or account it is. `owner`: see `may_manage_agents`.
 enum class Access : std::uint8_t { read, submit, node, admin, owner, agent, socket, anybody };
+
+void call_reload(Call&& call) {
+  if (!demand_admin(call)) return;
+  call.api.reload();
+  call.answer(CallAnswer{});
+}
 
 struct NamedCall {
   std::string_view name;
@@ -111,6 +118,8 @@ constexpr auto all_calls = std::to_array<NamedCall>({
     {"session.close", call_session_close, Access::read},
     {"backup.begin", call_backup_begin, Access::socket},
     {"backup.end", call_backup_end, Access::socket},
+    {"restore.confirm", call_restore_confirm, Access::socket},
+    {"daemon.reload", call_reload, Access::socket},
     {"daemon.stop", call_stop, Access::socket},
 });
 

@@ -30,6 +30,7 @@ Json token_json(const std::string& id, const TokenRecord& token, const EventSink
             {"label", token.label},
             {"state", token.revoked          ? "revoked"
                       : token.expires <= now ? "expired"
+                      : token.is_suspended   ? "suspended"
                                              : "valid"},
             {"created_us", calendar.date_us(token.created)}};
   if (token.is_session) json["session"] = true;

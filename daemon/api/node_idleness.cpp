@@ -70,6 +70,7 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node, prot
   }
   if (node.drained) return "an administrator has drained it";
   if (node.is_changing) return "it changes when its running replicas have ended";
+  if (node.agent && node.agent->is_suspended) return "it is suspended since a restore";
   if (node.agent && !node.agent->online) return "its agent is offline";
   if (node.agent && node.agent->paused) return "it was paused through the API";
   if (node.agent && node.agent->resting) return rest_texts.at(static_cast<std::size_t>(rest));

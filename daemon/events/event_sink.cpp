@@ -41,7 +41,10 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
                  fault->message);
   }
   // Only `nexa run` uses its state, and no node remembers anything of it.
-  was_restored_ = cluster_ != nullptr && !is_private() && daemon::was_restored(state_);
+  if (cluster_ != nullptr && !is_private()) {
+    mark_.emplace(state_, *cluster_);
+    was_restored_ = daemon::was_restored(state_) || mark_->is_ahead_of(*cluster_);
+  }
   if (!store_->log().is_of_current_format()) {
     spdlog::info("migrating the event log to the current format");
     if (auto done = store_->migrate(); !done) return done;
@@ -55,6 +58,7 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
   clock_.emplace(*options_.clock, *store_, trusts_clock ? "" : state_.clock_mark());
   if (!cluster_) {
     if (auto done = found(setup); !done) return done;
+    if (!is_private()) mark_.emplace(state_, *cluster_);
   } else {
     // First, since any other event would let the deadlines of the outage expire.
     if (auto done = record_restart(version); !done) return done;
@@ -82,7 +86,8 @@ Result<void> EventSink::record_restart(const std::string& version) {
   Restarted fact{.version = version,
                  .epoch = static_cast<std::uint64_t>(latest.time_since_epoch().count())};
   if (was_restored_) {
-    fact.skipped_jobs = job_ids_to_skip(*cluster_, latest);
+    fact.skipped_jobs = job_ids_to_skip(*cluster_, latest, mark_->last_job());
+    fact.suspends = true;
     spdlog::warn(
         "the state was restored or copied; running replicas start again, and job IDs continue at "
         "{}",
@@ -139,6 +144,9 @@ Result<void> EventSink::tell(const ClusterFact& fact) {
   const auto effects = cluster_->effects();
   pending_.insert(pending_.end(), effects.begin(), effects.end());
   note(fact);
+  if (mark_ &&
+      (std::holds_alternative<TokenRevoked>(fact) || std::holds_alternative<AgentRevoked>(fact)))
+    mark_->note_revocation(cluster_->time());
   return answer;
 }
 
@@ -178,6 +186,7 @@ Result<void> EventSink::commit() {
     const bool had_facts = store_->log().has_uncommitted();
     const core::Time began = now();
     if (auto done = store_->commit_events(); !done) return done;
+    if (mark_) mark_->record(*cluster_);
     if (had_facts) commit_times_.add(now() - began);
     if (had_facts && !ledger_due_) ledger_due_ = now() + ledger_lag;
     delete_what_is_purged();

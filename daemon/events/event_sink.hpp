@@ -12,6 +12,7 @@
 #include "core/result.hpp"
 #include "daemon/events/host_watch.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/store/high_water_mark.hpp"
 #include "daemon/store/replica_files.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "daemon/store/state_store.hpp"
@@ -48,8 +49,10 @@ class EventSink {
 
   [[nodiscard]] const Cluster& cluster() const { return *cluster_; }
   [[nodiscard]] bool is_private() const { return options_.is_private; }
-  /// Whether this start has found the state to be a copy.
+  /// Whether this start has found the state to be a copy, or rolled back.
   [[nodiscard]] bool was_restored() const { return was_restored_; }
+  /// See `HighWaterMark::problem`.
+  [[nodiscard]] std::string mark_problem() const { return mark_ ? mark_->problem() : ""; }
   [[nodiscard]] const StateStore& store() const { return *store_; }
   [[nodiscard]] const HistoryFile& history() const { return store_->history(); }
   [[nodiscard]] const StateFolder& state() const { return state_; }
@@ -133,6 +136,7 @@ class EventSink {
   const Cluster* cluster_;  ///< of the store
   std::optional<EventClock> clock_;
   std::optional<HostWatch> watch_;
+  std::optional<HighWaterMark> mark_;  ///< a private nexad has none
   bool has_replayed_ = false;
   bool was_restored_ = false;
   std::function<bool()> is_backup_running_;

@@ -12,6 +12,9 @@
 namespace nexa::daemon {
 namespace {
 
+constexpr const char* confirmation_hint =
+    "ask an administrator to run 'nexa cluster restore --confirm'";
+
 core::Error unauthenticated(std::string message,
                             std::string hint = "'nexa token create' makes a new token") {
   return core::make_error(core::ErrorCode::refused, std::move(message), std::move(hint));
@@ -39,14 +42,24 @@ core::Result<void> parse_params(std::string_view body, nlohmann::ordered_json& p
 core::Result<void> check_credentials(const Api& api, const Cluster& cluster, core::Time now,
                                      const Caller& caller) {
   if (caller.agent) {
-    if (!cluster.nodes()[caller.agent->value].removed) return {};
-    return unauthenticated("the node's key was revoked", "join again with a new key");
+    const NodeRecord& node = cluster.nodes()[caller.agent->value];
+    if (node.removed)
+      return unauthenticated("the node's key was revoked", "join again with a new key");
+    if (!node.agent->is_suspended) return {};
+    // No refusal, which would make the agent exit.
+    return core::make_error(core::ErrorCode::unreachable,
+                            "the agent is suspended, because nexad was restored from a backup",
+                            confirmation_hint);
   }
   const auto token = cluster.tokens().find(caller.token);
   if (token != cluster.tokens().end() && token->second.revoked)
     return unauthenticated("the token was revoked");
   if (token == cluster.tokens().end() || token->second.expires <= now)
     return unauthenticated("the token has expired");
+  if (token->second.is_suspended) {
+    return unauthenticated("the token is suspended, because nexad was restored from a backup",
+                           confirmation_hint);
+  }
   if (caller.is_admin && !api.is_administrator(caller.user)) {
     return unauthenticated("the token's user is no longer an administrator");
   }

@@ -262,7 +262,10 @@ void HttpGateway::serve(const LinkHead& head, protocol::Line line) {
                                         "slow down; /api/v1/events avoids polling"));
   }
   if (!caller) {
-    return refuse(head.id, {.status = caller.error().code == core::ErrorCode::refused ? 401 : 400,
+    const core::ErrorCode code = caller.error().code;
+    return refuse(head.id, {.status = code == core::ErrorCode::refused       ? 401
+                                      : code == core::ErrorCode::unreachable ? 503
+                                                                             : 400,
                             .error = caller.error()});
   }
   if (calls_of_[open.identity] >= most_open_calls_of_identity && !is_open_to_all) {

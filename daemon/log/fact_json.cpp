@@ -75,7 +75,8 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "stalled",
     "call_begun",
     "call_answered",
-    "records_expired"};
+    "records_expired",
+    "restore_confirmed"};
 
 using base::JsonRecord;
 
@@ -136,6 +137,11 @@ void fields(JsonRecord& json, Restarted& fact) {
   if (json.has("skipped_jobs", fact.skipped_jobs != 0)) {
     json.field("skipped_jobs", fact.skipped_jobs);
   }
+  if (json.has("suspends", fact.suspends)) json.field("suspends", fact.suspends);
+}
+
+void fields(JsonRecord& json, RestoreConfirmed& fact) {
+  json.field("by", fact.by);
 }
 
 void fields(JsonRecord& json, JobAsked& fact) {

@@ -53,6 +53,8 @@ class CheckState {
   }
   void note_repair(core::NodeId node) { history_.note_repair(node); }
   void pardon(core::NodeId node) { history_.pardon(node); }
+  /// Including those that were skipped.
+  [[nodiscard]] std::uint32_t used_ids() const { return count_; }
   /// After a restore, so many IDs may belong to checks that were lost.
   void skip_ids(std::uint32_t count) {
     count_ += std::min(count, (UINT32_MAX - validator::checks::first_check_id - count_) / 16);

@@ -77,6 +77,7 @@ class Cluster {
   /// When a `Woke` is due; nothing: at no time that is known.
   [[nodiscard]] std::optional<core::Time> next_wakeup() const;
 
+  [[nodiscard]] core::Digest identity() const;  ///< shared only by the copies of this cluster
   [[nodiscard]] core::JobId next_job() const { return job_ids_.next(); }
   [[nodiscard]] const JobIds& job_ids() const { return job_ids_; }
   /// Whether the cluster can go on with other files. Errors: `unsupported` with what differs and
@@ -276,7 +277,6 @@ class Cluster {
   [[nodiscard]] validator::ValidatorConfig validation_of(const formats::ClusterFile& setup) const;
   core::Result<ReplicaRecord*> open_replica(core::JobId job, core::ReplicaId replica);
   [[nodiscard]] std::string nonce_of(core::JobId job, const ReplicaRecord& replica) const;
-
   void note_reading(const JobRecord& job, core::Time now);
   /// Cancels a control job whose replica has ended badly for a reason that need not be the node's.
   bool excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now);

@@ -18,6 +18,14 @@ class Cluster::Dispatch {
   Done operator()(const Compacted& /*fact*/) const { return {}; }  // it follows the step
   Done operator()(const TokenCreated& fact) const { return to_.tokens_.apply(fact, now_); }
   Done operator()(const TokenRevoked& fact) const { return to_.tokens_.apply(fact, now_); }
+  Done operator()(const Restarted& fact) const {
+    if (fact.suspends) set_suspended(true);
+    return to_.on(fact, now_);
+  }
+  Done operator()(const RestoreConfirmed& /*fact*/) const {
+    set_suspended(false);
+    return {};
+  }
   Done operator()(const AccountRestricted& fact) const { return to_.billing_.apply(fact); }
   Done operator()(const SlurmJobsBilled& fact) const {
     return to_.billing_.apply(fact, to_.setup_, to_.nodes_, to_.treasury_, now_);
@@ -44,6 +52,15 @@ class Cluster::Dispatch {
  private:
   [[nodiscard]] Done to_checks(const auto&... arguments) const {
     return to_.checks_.apply(arguments..., to_.around_checks(now_));
+  }
+
+  void set_suspended(bool is_suspended) const {
+    to_.tokens_.set_suspended(is_suspended);
+    for (NodeRecord& node : to_.nodes_) {
+      if (!node.agent || node.removed) continue;
+      node.agent->is_suspended = is_suspended;
+      to_.tell_availability(node, now_);
+    }
   }
 
   Cluster& to_;

@@ -61,6 +61,14 @@ struct Restarted {
   std::uint64_t epoch = 0;
   /// Above zero: the state is from a backup, and so many IDs may belong to jobs that were lost.
   std::uint32_t skipped_jobs = 0;
+  /// Of all tokens and agents, since the lost events may have revoked some. False up to release
+  /// 0.4.
+  bool suspends = false;
+};
+
+/// An administrator has reviewed the suspended tokens and agents, which now work again.
+struct RestoreConfirmed {
+  std::string by;
 };
 
 /// A job that a user has given to Slurm himself (`sbatch --nexa-…`), or a step of one (`srun`),
@@ -313,7 +321,7 @@ using ClusterFact =
                  ReplicaTicked, JobAssigned, JobRated, HostClassReported, CheckObserved,
                  CheckReplicaPlaced, CheckReplicaEnded, ArrayDefined, WorkflowDefined, InputsStaged,
                  NodesRanked, CheckRepeatAsked, ClockSet, StorageChanged, Stalled, CallBegun,
-                 CallAnswered, RecordsExpired>;
+                 CallAnswered, RecordsExpired, RestoreConfirmed>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <algorithm>
+#include "base/crypto/sha256.hpp"
 #include "daemon/state/cluster.hpp"
 
 namespace nexa::daemon {
@@ -31,6 +32,10 @@ core::Result<void> Cluster::on(const Restarted& fact, core::Time now) {
     tokens_.end_sessions(now);
   }
   return excuse_replicas(is_restored, now);
+}
+
+core::Digest Cluster::identity() const {
+  return base::sha256("identity of the cluster " + core::to_hex(secret_));
 }
 
 core::Result<void> Cluster::on(const Stalled& /*fact*/, core::Time now) {

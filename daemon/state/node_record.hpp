@@ -42,9 +42,10 @@ struct AgentRecord {
   std::uint32_t missed_checks = 0;  ///< timed control jobs in a row that took too long
   tier::NamedFigures figures{};     ///< empty if its owner has named the tier
   std::string lost_tier{};          ///< that it held until it missed its checks
+  bool is_suspended = false;        ///< by a restore, until `RestoreConfirmed`
 
   [[nodiscard]] bool takes_work() const {
-    return online && !resting && !paused && !changing && !priced_out;
+    return online && !resting && !paused && !changing && !priced_out && !is_suspended;
   }
 };
 

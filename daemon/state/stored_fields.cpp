@@ -55,7 +55,8 @@ NEXA_STORED(NodeReading, round, memory_kib, gpus, processor, tests);
 NEXA_STORED(daemon::ControlRecord, node, answer, reading, tests, repeats);
 NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
 NEXA_STORED(daemon::JobRating, stars, comment, nodes);
-NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_python, software);
+NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_python, software,
+            workflow_directory);
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
             purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources,
@@ -65,7 +66,18 @@ NEXA_STORED(TaskNaming, variables, name_by, digits);
 NEXA_STORED(daemon::ArrayTask, index, job, end);
 NEXA_STORED(daemon::ArrayRecord, user, name, submitted, tasks, failures, naming, last_verdict);
 NEXA_STORED(daemon::WorkflowStep, name, job, is_removed);
-NEXA_STORED(daemon::Arrays, by_id, workflows);
+NEXA_STORED(daemon::WorkflowKey, user, name, directory);
+
+NEXA_STORED_BY_HAND(daemon::Arrays) {
+  NEXA_STORE_ALL_BUT((workflows), by_id);
+  serializer.field("workflows_by_key", stored.workflows);
+  if (!serializer.is_reading()) return;
+  // Up to release 0.4: by user and name.
+  std::map<std::pair<std::string, std::string>, std::vector<daemon::WorkflowStep>> by_name;
+  serializer.field("workflows", by_name);
+  for (auto& [key, steps] : by_name) stored.workflows[{key.first, key.second}] = std::move(steps);
+}
+
 NEXA_STORED(daemon::DisputeRecord, by, opened, decided, upheld);
 NEXA_STORED(daemon::JobEntry, number, what, kind, amount, from, to);
 NEXA_STORED(daemon::FinalJob, record, totals, entries, paged, may_run_again, tier_changes);
@@ -89,7 +101,7 @@ NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containe
             revision);
 NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
             resting, paused, changing, priced_out, not_earned, has_left, joined, seen,
-            recent_replicas, missed_checks, figures, lost_tier);
+            recent_replicas, missed_checks, figures, lost_tier, is_suspended);
 NEXA_STORED(daemon::NodeRevision, until, node, listed_price, rate);
 NEXA_STORED(daemon::MeasuredSize, last, largest);
 NEXA_STORED(daemon::Handovers::Claim, node, owner, jobs, stake, is_suspect, slashed);
@@ -125,7 +137,7 @@ NEXA_STORED_BY_HAND(daemon::TierTable) {
 
 NEXA_STORED(daemon::FollowedTiers, changes, table, trusted);
 NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked,
-            is_session, parent);
+            is_session, parent, is_suspended);
 
 // --- checks
 

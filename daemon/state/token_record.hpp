@@ -27,6 +27,7 @@ struct TokenRecord {
   /// A browser's cookie, which is no bearer token.
   bool is_session = false;
   std::string parent{};  ///< of a session: the ID of the token that it came from, and ends with
+  bool is_suspended = false;  ///< by a restore, until `RestoreConfirmed`
 
   /// Whether it has ended so long ago that it is no longer listed.
   [[nodiscard]] bool is_forgotten(core::Time now) const {

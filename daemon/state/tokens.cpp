@@ -32,6 +32,10 @@ void Tokens::end_sessions(core::Time now) {
   }
 }
 
+void Tokens::set_suspended(bool is_suspended) {
+  for (auto& [id, record] : by_id) record.is_suspended = is_suspended;
+}
+
 void Tokens::add_missed_time(core::Time before, core::Duration missed) {
   for (auto& [id, record] : by_id) {
     // A session may have been ended on purpose, so none comes back.

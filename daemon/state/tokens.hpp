@@ -15,6 +15,7 @@ struct Tokens {
   /// Also ends the sessions that were started with the token.
   core::Result<void> apply(const TokenRevoked& fact, core::Time now);
   void end_sessions(core::Time now);
+  void set_suspended(bool is_suspended);
   /// See `ClockSet::missed`.
   void add_missed_time(core::Time before, core::Duration missed);
 

@@ -127,19 +127,26 @@ std::vector<std::string> review_after_restore(const Cluster& cluster, core::Time
                                  token_scope_names.at(static_cast<std::size_t>(token.scope))));
   }
   add_list(lines,
-           "These tokens are valid. Revoke again any that was revoked later (nexa token revoke):",
+           "These tokens are suspended. Revoke again any that was revoked later (nexa token "
+           "revoke):",
            tokens);
   std::vector<std::string> working;
   std::vector<std::string> barred;
+  std::vector<std::string> agents;
   for (const NodeRecord& node : cluster.nodes()) {
     if (node.removed) continue;
-    const std::string name =
-        node.node.name + (node.agent ? ", an agent of " + node.node.owner : "");
-    (node.quarantine || node.drained ? barred : working).push_back(name);
+    if (node.agent) agents.push_back(node.node.name + " of " + node.node.owner);
+    (node.quarantine || node.drained ? barred : working).push_back(node.node.name);
   }
+  add_list(
+      lines,
+      "These agents are suspended. Revoke again any that was revoked later (nexa node revoke):",
+      agents);
+  if (!tokens.empty() || !agents.empty())
+    lines.emplace_back("Then let the others work again: nexa cluster restore --confirm");
   add_list(lines,
-           "These nodes take replicas. Drain or revoke again any that was found faulty, drained or "
-           "revoked later (nexa node drain, nexa node revoke):",
+           "These nodes take replicas. Drain again any that was found faulty or drained later "
+           "(nexa node drain):",
            working);
   add_list(lines,
            "These nodes are drained or quarantined, even if they were restored later:", barred);
@@ -162,14 +169,15 @@ std::vector<std::string> review_after_restore(const Cluster& cluster, core::Time
   return lines;
 }
 
-std::uint32_t job_ids_to_skip(const Cluster& cluster, core::Time now) {
-  constexpr std::int64_t fewest = 100'000;
-  constexpr std::int64_t most = 10'000'000;
+std::uint32_t job_ids_to_skip(const Cluster& cluster, core::Time now, std::uint32_t last_known) {
+  constexpr std::int64_t fewest = 1'000'000;
   constexpr std::int64_t jobs_per_second = 10;
+  const std::int64_t last = cluster.job_ids().last;
+  const std::int64_t known = std::max<std::int64_t>(last_known - last, 0);
   const std::int64_t lost_seconds = (now - cluster.time()) / core::seconds(1);
-  const std::int64_t left = validator::checks::first_check_id - cluster.next_job().value;
-  return static_cast<std::uint32_t>(
-      std::min({fewest + jobs_per_second * lost_seconds, most, left / 16 + 1}));
+  const std::int64_t left = validator::checks::first_check_id - last - known;
+  const std::int64_t guess = std::max(jobs_per_second * lost_seconds - known, std::int64_t{0});
+  return static_cast<std::uint32_t>(known + std::min(fewest + guess, left / 16 + 1));
 }
 
 void delete_lost_replicas(const StateFolder& state, const Cluster& cluster) {

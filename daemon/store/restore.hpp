@@ -30,8 +30,9 @@ core::Result<std::vector<std::string>> restore_backup(const std::string& backup,
 /// What may have changed between the backup and its restore, in lines for an operator.
 std::vector<std::string> review_after_restore(const Cluster& cluster, core::Time now);
 
-/// How many job IDs a restore skips: more than the lost events are likely to have issued.
-std::uint32_t job_ids_to_skip(const Cluster& cluster, core::Time now);
+/// How many job IDs a restore skips: all up to `last_known`, which a `HighWaterMark` has recorded,
+/// and more than a host without a mark is likely to have issued since the backup.
+std::uint32_t job_ids_to_skip(const Cluster& cluster, core::Time now, std::uint32_t last_known);
 
 /// Deletes the directories of replicas that had not ended when the backup was begun.
 void delete_lost_replicas(const StateFolder& state, const Cluster& cluster);

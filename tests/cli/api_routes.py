@@ -134,7 +134,8 @@ class Routes(ApiTest):
         table = (common.SOURCES / "daemon/api/calls.cpp").read_text()
         calls = set(re.findall(r'{"([a-z.]+)", call_', table))
         self.assertEqual(calls ^ set(self.operations),
-                         {"job.find", "daemon.stop", "backup.begin", "backup.end", "openapi"})
+                         {"job.find", "daemon.stop", "backup.begin", "backup.end", "openapi",
+                          "daemon.reload", "restore.confirm"})
 
     def test_no_route_serves_a_missing_false_expired_or_revoked_token(self):
         self.restart_daemon("--rate-limit", "10000")

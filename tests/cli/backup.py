@@ -29,11 +29,31 @@ class Backups:
         self.kill_daemon()
         self.state.rename(self.folder / f"lost-{self.daemon.pid}")
 
-    def restore(self, backup):
+    def roll_back(self, copy):
+        """As a snapshot of the file system does it: the event log keeps its inode."""
+        self.kill_daemon()
+        kept = (self.state / "facts.jsonl", self.state / "identity")
+        for path in self.state.iterdir():
+            if path not in kept:
+                shutil.rmtree(path) if path.is_dir() else path.unlink()
+        shutil.copytree(self.folder / copy, self.state, dirs_exist_ok=True)
+        self.start_daemon()
+
+    def copy_state(self, name):
+        self.stop_daemon()
+        shutil.copytree(self.state, self.folder / name)
+        self.start_daemon()
+
+    def confirm(self):
+        self.succeeds("cluster", "restore", "--confirm")
+
+    def restore(self, backup, confirms=True):
         done = self.nexad("--restore", backup)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("no damage found", done.stdout)
         self.start_daemon()
+        if confirms:
+            self.confirm()
         return done.stdout
 
     def run_job(self, client, job=JOB):
@@ -87,6 +107,63 @@ class Restore(Backups, ApiTest):
                              [later, kept])
             self.restart_daemon()
         self.assertLess(self.run_job(client), later + 10, "a restart is no restore")
+        self.stop_daemon()
+        self.check_journals()
+
+    def test_no_id_is_reused_when_one_backup_is_restored_again_and_again(self):
+        client = self.client("alice")
+        self.back_up("backup")
+        jobs, gate = [self.run_job(client)], self.new_gate()
+        for name in ("state", "state", "elsewhere"):
+            self.lose_state()
+            self.state = self.folder / name
+            self.restore("backup")
+            jobs += client.submit({**JOB, "array": {"values": {"N": list(range(200))}},
+                                   "after": client.submit({**JOB, "script": f"{gate}"})})
+        self.assertEqual(jobs, sorted(set(jobs)))
+
+    def test_a_rollback_in_place_is_a_restore(self):
+        client = self.client("alice")
+        self.copy_state("copy")
+        lost = self.run_job(client)
+        self.roll_back("copy")
+        self.assertEqual(self.health()["restore"]["state"], "problem")
+        self.confirm()
+        self.assertGreater(self.run_job(client), lost)
+
+    def test_a_trial_restore_beside_the_state_does_not_disturb_it(self):
+        client = self.client("alice")
+        self.back_up("backup")
+        self.stop_daemon()
+        original, self.state = self.state, self.folder / "trial"
+        self.restore("backup")
+        self.stop_daemon()
+        self.state = original
+        self.start_daemon()
+        self.assertEqual(self.run_job(client), 1)
+
+    def test_a_revoked_token_does_not_come_back(self):
+        def restore():
+            self.lose_state()
+            self.restore("copy", confirms=False)
+
+        for go_back in (lambda: self.roll_back("copy"), restore):
+            good, bad = self.token("alice", "submit"), self.token("mallory", "submit")
+            shutil.rmtree(self.folder / "copy", ignore_errors=True)
+            self.copy_state("copy")
+            self.succeeds("token", "revoke", bad, "--socket", self.socket)
+            go_back()
+            for _ in ("at once", "from the snapshot"):
+                for token in (good, bad):
+                    self.refuses(401, "suspended", "GET", "/jobs", token)
+                self.assertIn("suspended since a restore", self.health()["restore"]["found"])
+                self.restart_daemon()
+            self.assertEqual(self.http("GET", "/jobs", self.token("new", "read")).status, 200)
+            self.succeeds("token", "revoke", bad, "--socket", self.socket)
+            self.confirm()
+            self.assertEqual(self.http("GET", "/jobs", good).status, 200)
+            self.refuses(401, "revoked", "GET", "/jobs", bad)
+            self.assertEqual(self.health()["restore"]["state"], "ok")
         self.stop_daemon()
         self.check_journals()
 
@@ -260,9 +337,29 @@ class Agents(Backups, AgentTest):
         def roll_back():
             (self.folder / "copy").rename(self.state)
             (self.state / "identity").unlink()
+            shutil.rmtree(self.folder / "nexad-marks")
             self.start_daemon()
 
         self.assertEqual(self.lose_a_running_job(roll_back), 1)
+
+    def test_a_revoked_agent_does_not_come_back(self):
+        agents = {name: Agent(self, name).start() for name in ("ana", "ben", "eve")}
+        self.back_up("backup")
+        agents["eve"].kill()
+        self.succeeds("node", "revoke", "eve")
+        self.lose_state()
+        self.assertRegex(self.restore("backup", confirms=False),
+                         r"agents are suspended.*\n  ana of ana\n  ben of ben\n  eve of eve\n")
+        agents["eve"].start(state=None)
+        client = self.client("alice")
+        job = client.submit(OFFSITE_JOB)[0]
+        wait_until(lambda: all("suspended" in agent.log() for agent in agents.values()))
+        self.assertEqual(self.replicas(client, job), {})
+        self.assertIn("3 agents are suspended", self.health()["restore"]["found"])
+        self.succeeds("node", "revoke", "eve")
+        self.confirm()
+        self.assertNotIn("eve", self.accepted(client, job))
+        self.assertNotEqual(agents["eve"].process.wait(60), 0)
 
     def test_a_job_that_ran_during_the_backup_runs_again_on_the_same_agents(self):
         agents = [Agent(self, name).start() for name in ("ana", "ben")]

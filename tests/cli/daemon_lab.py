@@ -153,7 +153,8 @@ class DaemonTest(common.CommandTest):
         """Commands that speak to a daemon speak to this one."""
         with_socket = words[0] in ("submit", "queue", "explain", "cancel", "job", "node",
                                    "credit", "dispute", "wait")
-        with_socket |= words[:2] in (("cluster", "health"), ("cluster", "clock"))
+        with_socket |= words[:2] in (("cluster", "health"), ("cluster", "clock"),
+                                     ("cluster", "restore"))
         extra = ["--socket", self.socket] if with_socket else []
         return super().nexa(*words, *extra, **options)
 

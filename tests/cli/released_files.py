@@ -208,6 +208,7 @@ class Served(Service, Http):
     def serve(self):
         self.open("state", "--listen", "127.0.0.1:0", "--tls")
         self.find_url()
+        self.succeeds("cluster", "restore", "--confirm")  # an unpacked state is a copy
 
     def start_agents(self):
         common.need_sandbox()

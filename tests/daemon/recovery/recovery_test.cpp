@@ -179,12 +179,14 @@ class World {
     ASSERT_TRUE(base::copy_live_tree(scratch_.file("backup"), state(), count));
     acknowledged_ = *backup_;
     if (below(4) != 0) {
+      // The first restore is on a new host.
+      if (!std::exchange(was_restored_, true)) fs::remove_all(scratch_.file("nexad-marks"));
       std::ofstream(state() + "/identity") << identity_of_backup;
       return;
     }
-    // As when a snapshot of the file system is rolled back, which nexad cannot notice.
+    // As when a snapshot of the file system is rolled back.
     ASSERT_TRUE(record_identity(base::posix_storage(), StateFolder::open(state()).value()));
-    may_reuse_ids_ = true;
+    was_restored_ = true;
   }
 
   // --- time
@@ -203,7 +205,10 @@ class World {
     nexad_ = std::make_unique<SimulatedNexad>(clock_, no_room_until_, term_);
     if (has_faults && below(8) == 0) nexad_->disk.fail_after(static_cast<std::uint32_t>(below(40)));
     const auto opened = nexad_->open(state(), validation_, is_successor_);
-    if (opened) return check_acknowledged();
+    if (opened) {
+      check_revocation();
+      return check_acknowledged();
+    }
     ASSERT_TRUE(nexad_->disk.has_failed())
         << opened.error().where.file << ": " << opened.error().message;
     crash("failed starts");
@@ -215,6 +220,8 @@ class World {
     if (!nexad_ || ::testing::Test::HasFailure()) return;
     if (frozen_ && below(10) == 0) thaw();
     nexad_->events->watch().look();
+    confirm_restore();
+    if (has_faults && !is_revoked_ && backup_) revoke();
     Acknowledged asked;
     std::vector<SimulatedAgent*> callers;
     for (SimulatedAgent& agent : agents_) {
@@ -225,9 +232,9 @@ class World {
     repeat_transfer(asked);
     if (!nexad_->settle()) return crash("full disks");
     for (SimulatedAgent* const agent : callers) agent->follow(*nexad_);
+    if (has_token("stolen")) is_revoked_ = is_revoked_ || token("stolen").revoked;
     for (const auto& [id, name] : asked.jobs) {
-      EXPECT_TRUE(ever_issued_.insert(id).second || may_reuse_ids_)
-          << "job ID " << id.value << " is reused";
+      EXPECT_TRUE(ever_issued_.insert(id).second) << "job ID " << id.value << " is reused";
     }
     acknowledged_.jobs.merge(asked.jobs);
     if (!asked.payees.empty() && has_faults && below(3) == 0) {
@@ -239,6 +246,38 @@ class World {
     check_token();
     check_no_penalty();
     check_no_idle_agent();
+  }
+
+  [[nodiscard]] bool has_token(const char* id) const {
+    return nexad_->cluster().tokens().contains(id);
+  }
+  [[nodiscard]] const TokenRecord& token(const char* id) const {
+    return nexad_->cluster().tokens().at(id);
+  }
+
+  void revoke() {
+    if (!has_token("stolen")) return;
+    ASSERT_TRUE(nexad_->events->tell(TokenRevoked{"stolen", "root"}));
+  }
+
+  /// As an administrator does it.
+  void confirm_restore() {
+    if (!has_token("stolen") && !is_revoked_) {
+      ASSERT_TRUE(nexad_->events->tell(TokenCreated{"stolen", {}}));
+    }
+    const auto is_suspended = [](const NodeRecord& node) {
+      return node.agent && node.agent->is_suspended;
+    };
+    if (std::ranges::none_of(nexad_->cluster().nodes(), is_suspended)) return;
+    ++counts_["confirmations"];
+    if (is_revoked_) revoke();
+    ASSERT_TRUE(nexad_->events->tell(RestoreConfirmed{"root"}));
+  }
+
+  /// A revocation that was acknowledged is never undone in silence.
+  void check_revocation() {
+    if (!is_revoked_ || !has_token("stolen")) return;
+    ASSERT_TRUE(token("stolen").revoked || token("stolen").is_suspended);
   }
 
   void join(const SimulatedAgent& agent) {
@@ -433,7 +472,8 @@ class World {
   Acknowledged acknowledged_;
   std::optional<Acknowledged> backup_;
   std::set<core::JobId> ever_issued_;
-  bool may_reuse_ids_ = false;
+  bool was_restored_ = false;
+  bool is_revoked_ = false;  ///< the token "stolen"
 };
 
 TEST(Recovery, NothingIsLostAndNobodyIsPenalized) {
@@ -448,8 +488,9 @@ TEST(Recovery, NothingIsLostAndNobodyIsPenalized) {
   }
   for (const auto& [name, value] : counts) fmt::print("{} {}\n", value, name);
   if (chosen != nullptr) return;
-  for (const char* const fault : {"crashes", "full disks", "restores", "takeovers", "wrong clocks",
-                                  "shortages", "stalls", "lost responses", "departures"})
+  for (const char* const fault :
+       {"crashes", "full disks", "restores", "takeovers", "wrong clocks", "shortages", "stalls",
+        "lost responses", "departures", "confirmations"})
     EXPECT_GT(counts[fault], 3U) << fault;
   EXPECT_GT(counts["accepted jobs"], 200U);
 }
