@@ -60,6 +60,17 @@ class Projects(ApiTest):
                          {"", os.getcwd(), str((self.folder / "a").resolve())})
         self.assertEqual(self.cancelled(first["one"], here["one"], bare["steps"][0]["job"]), [])
 
+    def test_a_workflow_without_a_directory_lends_its_jobs_once_and_loses_none(self):
+        """Release 0.4 has stored all workflows so."""
+        client = self.client("alice")
+        step = {"name": "study.one", **self.flow("a")["steps"]["one"]}
+        old = client.request("POST", "/jobs", step, steps="one")["jobs"][0]["job"]
+        other = client.submit_workflow(self.flow("b"), directory="b")["one"]
+        self.assertEqual(client.submit_workflow(self.flow("a"), directory="a")["one"], old)
+        copy = client.submit_workflow(self.flow("a"), directory="copy")["one"]
+        self.assertEqual(len({old, other, copy}), 3)
+        self.assertEqual(self.cancelled(old, other, copy), [])
+
     def test_a_resubmitted_step_stays_in_its_own_workflow(self):
         client = self.client("alice")
         a, b = (client.submit_workflow(self.flow(name), directory=name) for name in "ab")

@@ -114,11 +114,11 @@ class PythonClient(ApiTest):
         flow = {"name": "flow", "steps": steps()}
         self.write("flow.yaml", json.dumps(flow))
         flow["steps"]["prepare"]["inputs"] = [client.upload(self.write("data", "12\n"))]
-        jobs = client.submit_workflow(flow)
+        jobs = client.submit_workflow(flow, directory=self.folder)
         self.assertEqual(jobs, {"prepare": 1, "fit": "2_all", "report": 4})
         client.wait(4)
         self.assertEqual(client.download(4, self.folder / "out")[0].read_text(), "12\n6\n")
-        self.assertEqual(client.submit_workflow(flow), jobs)
+        self.assertEqual(client.submit_workflow(flow, directory=self.folder), jobs)
         text = self.succeeds("--server", self.url, "--token", self.token("alice", "submit"),
                              "run", "flow.yaml")
         self.assertEqual(text.count(": unchanged\n"), 3, text)

@@ -20,6 +20,8 @@ interface Tasks {
 interface Submitted {
   name: string;
   user: string;
+  /** Of a workflow. Two of one name differ in it. */
+  directory?: string;
   submitted_us: number;
 }
 
@@ -108,7 +110,7 @@ export function Groups({ groups, info }: { groups: Group[]; info: Info }): VNode
   // With a key, a pending confirmation does not pass to the group that takes over a row.
   const actions = (group: Group): VNode => (
     <GroupActions
-      key={`${group.user} ${group.name} ${group.parts[0].array}`}
+      key={`${group.user} ${group.name} ${group.directory} ${group.parts[0].array}`}
       group={group}
       info={info}
     />
