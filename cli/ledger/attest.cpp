@@ -109,8 +109,8 @@ void add_registry_options(CLI::App& command, AttestVerifyArguments& arguments) {
 void add_attest_verify(CLI::App& attest, CommandContext& context) {
   CLI::App* verify = add_command(
       attest, "verify", "Verify a result's attestations, verdict and files offline",
-      "Exit code 0: no problem; 1: a problem was found, and is reported. A result of one\n"
-      "node can pass without being verified; --quorum 2 refuses it.\n"
+      "Exit code 0: independent replicas have verified the result; 1: a problem was found, or\n"
+      "the job is wrong; 3: the evidence is intact, but does not verify the result.\n"
       "KEY is a public key NAME+ID+BASE64, or a file with one key per line.\n\n"
       "Examples:\n"
       "  nexa attest verify 42.intoto.jsonl --key nodes.vkeys --verifier coord.vkey\n"
@@ -142,7 +142,9 @@ void add_attest_verify(CLI::App& attest, CommandContext& context) {
                             ->add_option("--quorum", given->least_quorum,
                                          "Minimum number of nodes that must attest the result")
                             ->type_name("N");
-  verify->add_flag("--without-verdict", given->without_verdict, "Do not require a verdict")
+  verify
+      ->add_flag("--without-verdict", given->without_verdict,
+                 "Test only the attestations; exits with 3 if they are intact")
       ->excludes(quorum);
   add_registry_options(*verify, *given);
   verify->callback(

@@ -9,6 +9,7 @@
 #include "base/text/rfc3339.hpp"
 #include "base/text/words.hpp"
 #include "verify/attest/assurance.hpp"
+#include "verify/attest/evidence_files.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -31,34 +32,9 @@ bool is_invalid(const verify::BundleReport& found, const verify::Invocation& inv
   return found.verdict && std::ranges::count(found.verdict->verdict.invalid, invocation) != 0;
 }
 
-std::string conclusion(const verify::BundleReport& found) {
-  if (!found.holds()) {
-    const std::size_t count = found.failures.size();
-    return fmt::format("NOT VERIFIED: {}\n", base::counted(count, "problem"));
-  }
-  if (!found.verdict) {
-    return fmt::format("valid: {}, no verdict, so the result is unverified\n",
-                       base::counted(found.attestations.size(), "attestation"));
-  }
-  const verify::JobVerdict& verdict = found.verdict->verdict;
-  const core::Assurance assurance = verify::proven_assurance(found);
-  if (!assurance.is_verified()) {
-    const bool is_alone = assurance.level == core::AssuranceLevel::node_record;
-    return fmt::format("the evidence is intact, but the result {} is {}\n{}",
-                       to_text(verdict.canonical), verify::assurance_text(assurance),
-                       is_alone ? fmt::format("     = help: {}\n", verify::comparison_hint) : "");
-  }
-  if (is_job_wrong(verdict)) {
-    return fmt::format("the evidence is intact, and the Slurm job is WRONG: {} agree against it\n",
-                       base::counted(assurance.compared_with + 1, "node"));
-  }
-  std::string text = fmt::format(
-      "verified{}: {} for the canonical result {}\n", verdict.unverified.empty() ? "" : " in part",
-      base::counted(assurance.compared_with + 1, "node"), to_text(verdict.canonical));
-  for (const verify::UnverifiedPart& each : verdict.unverified) {
-    text += fmt::format("  not compared, so not verified: {}: {}\n", each.path, each.part);
-  }
-  return text;
+bool was_replaced(const verify::BundleReport& found) {
+  return found.has_replaced_verdict ||
+         std::ranges::contains(found.verdict->verdict.properties, verify::replaced_property);
 }
 
 std::string bundle_failure_text(const AttestReport& report, const verify::BundleFailure& failure) {
@@ -128,6 +104,50 @@ Json to_json(const verify::CheckedVerdict& checked, std::uint32_t quorum) {
 
 }  // namespace
 
+AttestConclusion conclusion_of(const AttestReport& report) {
+  const verify::BundleReport& found = report.found;
+  const core::Assurance proven = verify::proven_assurance(found);
+  if (!found.holds()) {
+    return {"invalid", exit_failed, proven,
+            fmt::format("NOT VERIFIED: {}\n", base::counted(found.failures.size(), "problem"))};
+  }
+  if (!found.verdict) {
+    return {"unverified", exit_impossible, proven,
+            fmt::format("valid: {}, no verdict, so the result is unverified\n",
+                        base::counted(found.attestations.size(), "attestation"))};
+  }
+  const verify::JobVerdict& verdict = found.verdict->verdict;
+  const std::string nodes = base::counted(proven.compared_with + 1, "node");
+  if (is_job_wrong(verdict)) {
+    return {"wrong",
+            exit_failed,
+            {.reason = "its replicas have outvoted the job"},
+            fmt::format("the evidence is intact, and the Slurm job is WRONG: {} agree against it\n",
+                        nodes)};
+  }
+  if (!proven.is_verified()) {
+    const bool is_alone = proven.level == core::AssuranceLevel::node_record;
+    return {"unverified", exit_impossible, proven,
+            fmt::format("the evidence is intact, but the result {} is {}\n{}",
+                        to_text(verdict.canonical), verify::assurance_text(proven),
+                        is_alone ? fmt::format("     = help: {}\n", verify::comparison_hint) : "")};
+  }
+  if (was_replaced(found) && !report.has_files) {
+    return {"replaced",
+            exit_impossible,
+            {.reason = "the job's first result was replaced"},
+            "the evidence is intact, but the job's first result was WRONG and has been replaced\n"
+            "     = help: test the files that you have, with --archive or --artifact\n"};
+  }
+  std::string text =
+      fmt::format("verified{}: {} for the canonical result {}\n", proven.partial ? " in part" : "",
+                  nodes, to_text(verdict.canonical));
+  for (const verify::UnverifiedPart& each : verdict.unverified) {
+    text += fmt::format("  not compared, so not verified: {}: {}\n", each.path, each.part);
+  }
+  return {"verified", exit_done, proven, std::move(text)};
+}
+
 std::string to_text(const AttestReport& report) {
   const verify::BundleReport& found = report.found;
   const std::string* job = job_of(found);
@@ -154,15 +174,16 @@ std::string to_text(const AttestReport& report) {
   for (const verify::BundleFailure& failure : found.failures) {
     text += bundle_failure_text(report, failure);
   }
-  return text + conclusion(found);
+  return text + conclusion_of(report).text;
 }
 
 std::string to_json(const AttestReport& report) {
   const verify::BundleReport& found = report.found;
   const std::string* job = job_of(found);
-  const core::Assurance assurance = verify::proven_assurance(found);
+  const AttestConclusion conclusion = conclusion_of(report);
   Json document{{"schema", "nexa.attest_verify/1"},
-                {"verified", found.verdict ? assurance.is_verified() : found.holds()},
+                {"verified", conclusion.exit_code == exit_done},
+                {"conclusion", conclusion.word},
                 {"bundle", report.bundle},
                 {"job", job != nullptr ? Json(*job) : Json(nullptr)},
                 {"verdict", nullptr},
@@ -171,7 +192,7 @@ std::string to_json(const AttestReport& report) {
                 {"failures", Json::array()},
                 {"notes", found.notes},
                 {"checks_passed", found.holds()},
-                {"assurance", verify::assurance_json(assurance)}};
+                {"assurance", verify::assurance_json(conclusion.assurance)}};
   if (found.verdict) document["verdict"] = to_json(*found.verdict, found.quorum);
   for (const auto& each : found.attestations) document["attestations"].push_back(to_json(each));
   if (report.archive) {

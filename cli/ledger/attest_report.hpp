@@ -3,6 +3,8 @@
 #include <optional>
 #include <string>
 
+#include "cli/common/exit_code.hpp"
+#include "core/model/assurance.hpp"
 #include "verify/attest/check.hpp"
 
 namespace nexa::cli {
@@ -14,7 +16,17 @@ struct AttestReport {
   /// What the archive's signature says of itself; empty where there is no signature.
   std::string archive_comment;
   verify::BundleReport found;
+  bool has_files = false;  ///< an archive or artifacts were compared with the verdict
 };
+
+/// All that the report may claim. The text, the JSON and the exit status only repeat it.
+struct AttestConclusion {
+  const char* word;  ///< `verified`, `unverified`, `replaced`, `wrong` or `invalid`
+  ExitCode exit_code;
+  core::Assurance assurance;
+  std::string text;  ///< the last lines for a person
+};
+AttestConclusion conclusion_of(const AttestReport& report);
 
 /// Lines for a person. What does not hold stands at the end, with its place in the bundle.
 std::string to_text(const AttestReport& report);

@@ -137,7 +137,7 @@ Result<void> check_signature(const AttestVerifyArguments& arguments,
   if (!text) {
     if (arguments.archive_keys.empty()) {
       report.found.notes.emplace_back(
-          "the archive itself is not signed, so only its attested files are verified");
+          "the archive itself is not signed, so only the signed statements in it count");
     } else {
       report.found.failures.push_back({.check = "archive",
                                        .line = 0,
@@ -200,6 +200,7 @@ Result<AttestReport> verify(const AttestVerifyArguments& arguments) {
 
   AttestReport report;
   report.bundle = bundle->name;
+  report.has_files = archive || !files->empty();
   const verify::BundleDemands demands{.verdict = !arguments.without_verdict,
                                       .least_quorum = arguments.least_quorum,
                                       .has_archive = archive.has_value()};
@@ -222,7 +223,7 @@ int verify_attestations(const AttestVerifyArguments& arguments, const GlobalOpti
   if (!report) return report_error(report.error(), options);
   const std::string text = options.json ? to_json(*report) : to_text(*report);
   base::print(text);
-  return report->found.holds() ? exit_done : exit_failed;
+  return conclusion_of(*report).exit_code;
 }
 
 }  // namespace nexa::cli

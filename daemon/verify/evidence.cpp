@@ -10,6 +10,7 @@
 
 #include "verify/attest/assurance.hpp"
 #include "verify/attest/dsse.hpp"
+#include "verify/attest/evidence_files.hpp"
 #include "verify/attest/excused_files.hpp"
 
 namespace nexa::daemon {
@@ -169,6 +170,9 @@ class BundleMaker {
     verdict.unverified = evidence_.unverified;
     name_excused_files(verdict);
     if (!verdict.unverified.empty()) verdict.properties.emplace_back("NEXA_PARTIAL_COMPARISON");
+    if (evidence_.was_replaced) verdict.properties.emplace_back(verify::replaced_property);
+    if (evidence_.files_digest)
+      verdict.properties.push_back(verify::evidence_property(*evidence_.files_digest));
     verdict.properties.push_back(verify::assurance_property(evidence_.assurance));
   }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -40,7 +41,7 @@ struct EvidenceReceipt {
 /// An accepted job.
 struct JobEvidence {
   std::string job;
-  std::string contract;  ///< the bytes of which `contract_digest` is the SHA-256
+  std::string contract;  ///< the bytes of which `contract_digest` is the SHA-256; empty: withheld
   core::Digest contract_digest;
   core::Digest policy;  ///< of the validator's configuration
   core::Time decided;   ///< since the Unix epoch
@@ -50,6 +51,10 @@ struct JobEvidence {
   std::vector<EvidenceReceipt> receipts;
   std::vector<verify::UnverifiedPart> unverified{};
   core::Assurance assurance{};
+  bool was_replaced = false;  ///< an earlier verdict has accepted another result
+  std::string environment{};  ///< the text of `environment.json`; empty: not disclosed
+  /// See `verify::evidence_property`. None: the bundle belongs to no archive.
+  std::optional<core::Digest> files_digest{};
 };
 
 /// The bundle `<job>.intoto.jsonl`: the envelopes of the nodes, and the coordinator's verdict.
@@ -88,7 +93,8 @@ struct EvidenceArchive {
 
 /// Writes `<job>.tar`: the outputs below their names, `SHA256SUMS`, the bundle, and a folder
 /// `<job>.evidence` with `contract.json`, `tree.json`, `nodes.vkeys`, `coordinator.vkey`,
-/// `receipts/<index>.json` and `.tlog-proof`, and a `README`. Folders and links of the result have
+/// `receipts/<index>.json` and `.tlog-proof`, a `README`, and perhaps `environment.json`. The
+/// verdict has the digest of that folder. Folders and links of the result have
 /// no place in the archive and are listed in `tree.json`, from which the digest that the nodes
 /// committed to can be computed.
 ///

@@ -14,6 +14,7 @@
 #include "daemon/verify/evidence.hpp"
 #include "verify/attest/archive.hpp"
 #include "verify/attest/assurance.hpp"
+#include "verify/attest/evidence_files.hpp"
 #include "verify/attest/manifest.hpp"
 
 namespace nexa::daemon {
@@ -32,6 +33,8 @@ It is {assurance}.
   {job}.intoto.jsonl     what each node has signed about its own copy, and the verdict
   SHA256SUMS             of all files: sha256sum --check SHA256SUMS
   {job}.evidence/        contract.json: what was asked for; its SHA-256 is the contract's digest
+                         environment.json: the values behind the digests of its variables, only
+                         if the job's owner has disclosed them
                          tree.json: the result with its folders, links and modes
                          receipts/: entries of the ledger about this job, with proofs
                          nodes.vkeys, coordinator.vkey: the keys, as the cluster names them
@@ -71,20 +74,23 @@ class ArchiveMaker {
         extras_(folder_ + '/' + evidence.job + ".evidence") {}
 
   Result<EvidenceArchive> run() {
-    const auto bundle = make_bundle(evidence_, coordinator_);
-    if (!bundle) return bundle.error();
     if (auto made = base::make_folders(extras_ + "/receipts"); !made) return made.error();
     if (auto put = put_outputs(); !put) return put.error();
-    const std::string name = folder_ + '/' + evidence_.job + std::string(verify::bundle_suffix);
-    if (auto put = put_text(name, bundle->text); !put) return put.error();
     if (auto put = put_extras(); !put) return put.error();
     if (auto put = put_receipts(); !put) return put.error();
+    JobEvidence sealed = evidence_;
+    sealed.files_digest = verify::digest_of_evidence(evidence_.job, extra_files_);
+    const auto bundle = make_bundle(sealed, coordinator_);
+    if (!bundle) return bundle.error();
+    const std::string name = folder_ + '/' + evidence_.job + std::string(verify::bundle_suffix);
+    if (auto put = base::write_file(name, bundle->text); !put) return put.error();
     return packed();
   }
 
  private:
-  static Result<void> put_text(const std::string& path, std::string_view text) {
-    return base::write_file(path, text);
+  Result<void> put_extra(const std::string& name, std::string_view text) {
+    extra_files_.push_back({evidence_.job + ".evidence/" + name, base::sha256(text)});
+    return base::write_file(extras_ + '/' + name, text);
   }
 
   Result<void> put_outputs() {
@@ -165,22 +171,24 @@ class ArchiveMaker {
     }
     const std::pair<const char*, std::string> files[] = {
         {"contract.json", evidence_.contract},
+        {"environment.json", evidence_.environment},
         {"tree.json", *tree},
         {"nodes.vkeys", node_keys()},
         {"coordinator.vkey", coordinator_.key().to_text() + '\n'},
         {"README", readme}};
     for (const auto& [name, text] : files) {
-      if (auto put = put_text(extras_ + '/' + name, text); !put) return put;
+      if (text.empty()) continue;
+      if (auto put = put_extra(name, text); !put) return put;
     }
     return {};
   }
 
   Result<void> put_receipts() {
     for (const EvidenceReceipt& receipt : evidence_.receipts) {
-      const std::string path = extras_ + "/receipts/" + std::to_string(receipt.index);
+      const std::string path = "receipts/" + std::to_string(receipt.index);
       // The proof is one of the line without its line break, so the file has none either.
-      if (auto put = put_text(path + ".json", receipt.line); !put) return put;
-      if (auto put = put_text(path + ".tlog-proof", receipt.proof); !put) return put;
+      if (auto put = put_extra(path + ".json", receipt.line); !put) return put;
+      if (auto put = put_extra(path + ".tlog-proof", receipt.proof); !put) return put;
     }
     return {};
   }
@@ -207,6 +215,7 @@ class ArchiveMaker {
   const base::NoteSigner& coordinator_;
   std::string folder_;  ///< what is packed
   std::string extras_;  ///< … and the folder in it that is ours
+  std::vector<verify::OutputFile> extra_files_;
 };
 
 }  // namespace

@@ -1,5 +1,7 @@
 """A result is called verified only as far as it was compared: every surface, for each level."""
 
+import hashlib
+import io
 import json
 import re
 import tarfile
@@ -32,9 +34,9 @@ class AssuranceTest(ApiTest):
     def decided(self, *words, **changes):
         return self.submit(json.dumps({**JOB, **changes}), "--wait", *words)
 
-    def printed(self, *words):
+    def printed(self, *words, status=0):
         done = self.nexa(*words)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
     def follow(self):
@@ -71,17 +73,20 @@ validation: {policy: adaptive, target_nresults: 1, trusted_tier: hpc, newcomer_r
         job = ended["job"]
         verify, readme = self.archive(job)
         words, claim = LEVELS[level]
-        for text in [readme] + [self.printed(*command) for command in (
+        status = 0 if level == "compared" else 3
+        verified = self.printed(*verify, status=status)
+        for text in [readme, verified] + [self.printed(*command) for command in (
                 ("run", file, "--socket", self.socket, *flags), ("submit", file, "--wait", *flags),
                 ("job", "show", job), ("job", "verdict", job), ("job", "result", job),
                 ("job", "result", job, "--replica", 1), ("job", "result", job, "--output", "o"),
-                ("job", "result", job, "--archive", "b.tar"), verify)]:
+                ("job", "result", job, "--archive", "b.tar"))]:
             self.assertIn(words, text)
             self.assertEqual(bool(CLAIM.search(text)), level == "compared", text)
             self.assertEqual("--compare" in text, level == "node_record", text)
         self.assertRegex(self.printed("queue", "--all"), rf"(?m)^{job} .* {level} ")
 
-        result, checked = self.api.request("GET", f"/jobs/{job}/result"), self.document(*verify)
+        result = self.api.request("GET", f"/jobs/{job}/result")
+        checked = json.loads(self.printed(*verify, "--json", status=status))
         fetched = self.document("job", "result", job, "--output", "p")
         for document in (result, *result["files"], checked, fetched):
             self.assertIs(document["verified"], level == "compared", document)
@@ -132,6 +137,42 @@ validation: {policy: adaptive, target_nresults: 1, trusted_tier: hpc, newcomer_r
         done = self.nexa(*verify)
         self.assertEqual(done.returncode, 1)
         self.assertRegex(done.stdout, "(?s)'d/7' does not match.*'d/more' is not in the attested")
+
+    def test_each_change_of_an_archive_is_refused_also_without_its_signature(self):
+        job = self.decided("--compare")
+        verify = [*self.archive(job)[0]]
+        verify[3] = "changed.tar"
+        with tarfile.open(self.folder / "a.tar") as archive:
+            members = {one.name: archive.extractfile(one).read() for one in archive}
+        self.assertGreater(len(members), 9)
+
+        def status_of(files):
+            with tarfile.open(self.folder / "changed.tar", "w") as archive:
+                for name, data in files.items():
+                    info = tarfile.TarInfo(name)
+                    info.size = len(data)
+                    archive.addfile(info, io.BytesIO(data))
+            return self.nexa(*verify).returncode
+
+        def listed_again(files):
+            return {**files, "SHA256SUMS": "".join(
+                f"{hashlib.sha256(data).hexdigest()}  {name}\n"
+                for name, data in sorted(files.items()) if name != "SHA256SUMS").encode()}
+
+        self.assertEqual(status_of(listed_again(members)), 0)
+        changes = {f"add {name}": {**members, name: b"{}"} for name in (
+            "extra", f"{job}.evidence/extra", f"{job}.evidence/receipts/9999.json",
+            f"{job}.evidence/environment.json", "9999.evidence/README")}
+        for name, data in members.items():
+            changes[f"remove {name}"] = {key: one for key, one in members.items() if key != name}
+            at = re.search(b"[a-f1]", data[len(data) // 8:]).start() + len(data) // 8
+            changes[f"flip {name}"] = {
+                **members, name: data[:at] + bytes([data[at] ^ 0x20]) + data[at + 1:]}
+        for change, files in changes.items():
+            with self.subTest(change):
+                self.assertIn(status_of(files), (1, 2))
+                if not change.endswith("SHA256SUMS"):
+                    self.assertIn(status_of(listed_again(files)), (1, 2))
 
     def test_a_result_from_an_uncompared_input_says_so(self):
         job = first = self.decided()

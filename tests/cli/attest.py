@@ -119,6 +119,18 @@ class AttestTest(CommandTest):
         self.assertEqual((done.returncode, done.stderr), (0, ""), done.stdout)
         return done.stdout
 
+    def concludes(self, word, status, *words, says):
+        """The text, the JSON and the exit status agree."""
+        done, as_json = self.verify(*words), self.verify(*words, "--json")
+        self.assertEqual((done.returncode, as_json.returncode), (status, status), done.stdout)
+        self.assertIn(says, done.stdout)
+        self.assertEqual("\nverified" in done.stdout, word == "verified")
+        document = json.loads(as_json.stdout)
+        self.assertEqual(
+            (document["conclusion"], document["verified"],
+             document["assurance"]["level"] == "compared"),
+            (word, word == "verified", word == "verified"))
+
     def does_not_hold(self, *words, says, **options):
         done = self.verify(*words, **options)
         self.assertEqual((done.returncode, done.stderr), (1, ""), done.stdout)
@@ -183,8 +195,37 @@ class Verify(AttestTest):
     def test_a_bundle_without_its_verdict(self):
         self.put_bundle(self.lines()[:3])
         self.does_not_hold(says="no verdict is signed by a known verifier")
-        self.assertIn("valid: 3 attestations, no verdict, so the result is unverified",
-                      self.holds("--without-verdict"))
+        self.concludes("unverified", 3, "--without-verdict",
+                       says="valid: 3 attestations, no verdict, so the result is unverified")
+
+    def test_the_result_of_one_node_is_not_verified(self):
+        alone = verdict((1,), ())
+        alone["predicate"]["properties"] = ["NEXA_QUORUM_1OF1"]
+        self.put_bundle([self.lines()[0], self.signed(alone, "c.key")])
+        self.concludes("unverified", 3, says="only accepted on the node's record")
+
+    def test_a_job_that_its_replicas_have_outvoted_is_wrong(self):
+        def of_check(statement):
+            text = json.dumps(statement).replace('"42"', '"check-a"').replace('"42.', '"check-a.')
+            return json.loads(text.replace("check-a.3.0", "check-a.0.0")
+                              .replace('"replica": "3"', '"replica": "0"'))
+        own = attestation(3, files=dict(FILES, **{"out/result.bin": b"another result\n"}))
+        self.put_bundle([self.signed(of_check(statement), key) for statement, key in (
+            (attestation(1), "n1.key"), (attestation(2), "n2.key"), (own, "n3.key"),
+            (verdict(), "c.key"))])
+        self.concludes("wrong", 1, says="the Slurm job is WRONG: 2 nodes agree against it")
+
+    def test_after_a_revision_only_the_new_files_are_verified(self):
+        wrong = dict(FILES, **{"out/result.bin": b"another result\n"})
+        first = verdict((3,), (), files=wrong)
+        first["predicate"].update(properties=["NEXA_QUORUM_1OF1"],
+                                  timeCreated="2023-11-14T22:14:00Z")
+        self.put_bundle([self.signed(first, "c.key"), *self.lines()])
+        self.concludes("replaced", 3, says="first result was WRONG")
+        self.write("result.bin", wrong["out/result.bin"])
+        self.concludes("invalid", 1, "--artifact", "result.bin", says="NOT VERIFIED")
+        self.write("result.bin", FILES["out/result.bin"])
+        self.concludes("verified", 0, "--artifact", "result.bin", says="verified: 2 nodes")
 
     def test_a_verdict_that_favours_the_wrong_result(self):
         lines = self.lines()
@@ -204,9 +245,11 @@ class Verify(AttestTest):
 
     def test_the_envelope_of_the_vectors(self):
         key = vkey("nexapod.example/node/21fe31dfa154a261", VECTOR_NODE)
-        text = self.succeeds("attest", "verify", VECTORS / "env.json", "--key", key,
-                             "--without-verdict")
-        self.assertIn("42.1.0  https://nexapod.example/node/21fe31dfa154a261, 1 file\n", text)
+        done = self.nexa("attest", "verify", VECTORS / "env.json", "--key", key,
+                         "--without-verdict")
+        self.assertEqual(done.returncode, 3)
+        self.assertIn("42.1.0  https://nexapod.example/node/21fe31dfa154a261, 1 file\n",
+                      done.stdout)
         other = vkey("nexapod.example/node/another", VECTOR_NODE)
         done = self.nexa("attest", "verify", VECTORS / "env.json", "--key", other,
                          "--without-verdict")

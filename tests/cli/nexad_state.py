@@ -197,8 +197,9 @@ class Purging(State):
         keys = [word for replica in verdict["replicas"]
                 for word in ("--key", self.document("node", "show", replica["node"])["key"])]
         self.write("out.txt", "apple\npear\n")
-        self.succeeds("attest", "verify", self.state / f"attestations/{job}.jsonl", *keys,
-                      "--without-verdict", "--artifact", "out.txt")
+        done = self.nexa("attest", "verify", self.state / f"attestations/{job}.jsonl", *keys,
+                         "--without-verdict", "--artifact", "out.txt")
+        self.assertEqual(done.returncode, 3, done.stdout + done.stderr)
 
         # A dispute runs the job again, from the inputs that were kept for it.
         self.succeeds("dispute", "open", job)

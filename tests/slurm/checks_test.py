@@ -58,8 +58,10 @@ class ChecksTest(CheckTest):
         self.assertIn(f"check of Slurm job {job}", self.node("n3")["assessment"]["evidence"])
         saved = self.lab.nexa("check", job, "--attestation", self.folder / "it's wrong.jsonl")
         command = shlex.split(saved.stderr.partition("to verify it: nexa ")[2].splitlines()[0])
-        self.assertIn("the Slurm job is WRONG: 2 nodes agree", self.lab.succeeds(*command))
-        verdict = json.loads(self.lab.succeeds("--json", *command))["verdict"]
+        done = self.lab.nexa(*command)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("the Slurm job is WRONG: 2 nodes agree", done.stdout)
+        verdict = json.loads(self.lab.nexa("--json", *command).stdout)["verdict"]
         self.assertIs(verdict["job_is_wrong"], True)
         self.assertIn(str(job), [row["job"] for row in report["jobs"]])
         wrong_since = datetime.fromisoformat(self.node("n3")["assessment"]["wrong_since"])

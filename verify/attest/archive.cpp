@@ -21,6 +21,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/text/hex.hpp"
 #include "base/tree/output_tree.hpp"
+#include "verify/attest/evidence_files.hpp"
 #include "verify/attest/manifest.hpp"
 #include "verify/attest/statement_names.hpp"
 #include "verify/attest/tar.hpp"
@@ -81,8 +82,9 @@ class Collector {
       }
       archive_.bundle_name = name;
       text_ = &archive_.bundle;
-    } else if (name.ends_with(tree_suffix) && name.find('/') == name.rfind('/')) {
-      text_ = &archive_.trees[name];
+    } else if (name.contains(".evidence/") && name.ends_with(".json") &&
+               name.find('/') == name.rfind('/')) {
+      text_ = &archive_.evidence[name];
     }
     return {};
   }
@@ -248,7 +250,8 @@ class ArchiveCheck {
 
   /// The files that are neither among these outputs nor part of the evidence.
   [[nodiscard]] std::vector<std::string> files_beside(const std::set<std::string>& outputs) const {
-    const std::string evidence = job() + ".evidence/";
+    const std::string evidence =
+        (report_.verdict ? report_.verdict->verdict.job : job()) + ".evidence/";
     std::vector<std::string> names;
     for (const OutputFile& file : archive_.files) {
       if (!outputs.contains(file.name) && file.name != manifest_name &&
@@ -261,8 +264,8 @@ class ArchiveCheck {
   /// For a result with no files, or with more than an attestation can list.
   void check_tree(const core::Digest& attested) {
     const std::string name = job() + std::string(tree_suffix);
-    const auto text = archive_.trees.find(name);
-    if (text == archive_.trees.end()) return fail("'" + name + "' is missing", "");
+    const auto text = archive_.evidence.find(name);
+    if (text == archive_.evidence.end()) return fail("'" + name + "' is missing", "");
     const auto entries = parse_tree_entries(text->second);
     if (!entries || base::digest_of(*entries) != attested) {
       return fail("'" + name + "' does not match the digest in the attestation", "");
@@ -345,6 +348,7 @@ void check_archive(const Archive& archive, const core::Digest& bundle, BundleRep
   check.check_manifest();
   check.check_bundle_is(bundle);
   check.check_outputs();
+  check_evidence_files(archive, report);
 }
 
 Result<void> write_archive(const std::string& folder, const std::string& path) {

@@ -18,12 +18,12 @@ inline constexpr std::string_view bundle_suffix = ".intoto.jsonl";
 /// `SHA256SUMS` of all files but itself.
 struct Archive {
   std::string path;
-  std::vector<OutputFile> files;               ///< all of them
-  std::optional<std::string> manifest;         ///< the text of SHA256SUMS
-  std::string bundle_name;                     ///< empty where there is no bundle
-  std::string bundle;                          ///< its text
-  std::map<std::string, std::string> trees{};  ///< the text of each `JOB.evidence/tree.json`
-  bool is_signed = false;                      ///< by a trusted key; the caller verifies that
+  std::vector<OutputFile> files;                  ///< all of them
+  std::optional<std::string> manifest;            ///< the text of SHA256SUMS
+  std::string bundle_name;                        ///< empty where there is no bundle
+  std::string bundle;                             ///< its text
+  std::map<std::string, std::string> evidence{};  ///< the text of each `JOB.evidence/NAME.json`
+  bool is_signed = false;                         ///< by a trusted key; the caller verifies that
 };
 
 /// Reads a folder, or an archive of tar (packed with gzip or not) without writing to disk.
@@ -36,7 +36,7 @@ core::Result<Archive> read_archive(const std::string& path);
 /// there, with their digests; the bundle has the given digest; the files that were attested are all
 /// there as they were attested; an unsigned archive has no other outputs. If the attestation has
 /// one digest for all outputs, the archive's `tree.json` must have that digest and list exactly the
-/// other files.
+/// other files. Includes `check_evidence_files`.
 void check_archive(const Archive& archive, const core::Digest& bundle, BundleReport& report);
 
 /// Writes a folder with its bundle as a tar archive, with a new SHA256SUMS before the other files,

@@ -135,6 +135,8 @@ class ClaimReader {
            .hint = "ask the verifier which verdict applies"});
       return;
     }
+    if (!have_equal_outputs(other.verdict.outputs, chosen.verdict.outputs))
+      report_.has_replaced_verdict = true;
     const int older = std::min(std::pair(other.verdict.time, other.line),
                                std::pair(chosen.verdict.time, chosen.line))
                           .second;

@@ -68,6 +68,8 @@ struct BundleReport {
   std::optional<CheckedVerdict> verdict;
   /// Distinct keys that attested a result which the verdict calls valid.
   std::uint32_t quorum = 0;
+  /// A superseded verdict in the bundle has other files.
+  bool has_replaced_verdict = false;
   std::vector<BundleFailure> failures;
   std::vector<std::string> notes;  ///< what was not looked at, or does no harm
 

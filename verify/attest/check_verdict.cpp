@@ -5,6 +5,7 @@
 
 #include "verify/attest/assurance.hpp"
 #include "verify/attest/check_parts.hpp"
+#include "verify/attest/evidence_files.hpp"
 #include "verify/attest/excused_files.hpp"
 
 namespace nexa::verify {
@@ -148,7 +149,9 @@ class VerdictCheck {
 
   void note_what_is_not_checked() {
     for (const std::string& property : verdict_.properties) {
-      if (parse_quorum_property(property) || property.starts_with(assurance_prefix)) continue;
+      if (parse_quorum_property(property) || property.starts_with(assurance_prefix) ||
+          property.starts_with(evidence_prefix))
+        continue;
       report_.notes.push_back(property + " is asserted by the verifier and was not checked");
     }
     for (const CheckedAttestation& each : report_.attestations) {
