@@ -30,6 +30,12 @@ void ticks_field(base::JsonRecord& json, std::optional<Ticks>& ticks) {
 
 }  // namespace
 
+void job_ids_field(base::JsonRecord& json, const char* name, std::vector<std::uint32_t>& jobs) {
+  if (!json.has(name, !jobs.empty())) return;
+  json.list(name, jobs, [](base::JsonRecord& item, std::uint32_t& job) { item.field("job", job); });
+  json.require(jobs.size() <= most_cached_jobs_at_once, name, "a list of at most 200 jobs");
+}
+
 void offer_terms_fields(base::JsonRecord& json, AgentOffer& offer) {
   credits_field(json, "price", offer.price);
   credits_field(json, "stake", offer.stake);
@@ -65,6 +71,7 @@ void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat) {
     const auto* const known = std::find(rest_names.begin(), rest_names.end(), name);
     if (known != rest_names.end()) heartbeat.rest = static_cast<Rest>(known - rest_names.begin());
   }
+  job_ids_field(json, "cached_jobs", heartbeat.cached_jobs);
   json.list("replicas", heartbeat.replicas, [](base::JsonRecord& item, HeldReplica& replica) {
     std::string text = to_text(replica.key);
     item.field("replica", text);

@@ -64,7 +64,12 @@ struct Heartbeat {
   bool unpacks = false;    ///< the agent supports packed directories
   Rest rest = Rest::unknown;
   std::string process{};  ///< drawn at the agent's start; empty up to release 0.3.0
+  std::vector<std::uint32_t> cached_jobs{};  ///< the response says which of them are purged
 };
+inline constexpr std::size_t most_cached_jobs_at_once = 200;
+
+/// A list of job IDs, which is absent if it is empty.
+void job_ids_field(base::JsonRecord& json, const char* name, std::vector<std::uint32_t>& jobs);
 
 /// The end of an upload.
 struct UploadEnd {

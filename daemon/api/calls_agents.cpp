@@ -118,6 +118,17 @@ Json assignment_json(const EventSink& events, const Backends& backends, core::No
   return json;
 }
 
+/// An agent asks about its cached inputs whenever `purges` changes.
+void add_purges(Json& reply, const Cluster& cluster, std::vector<std::uint32_t> jobs) {
+  std::erase_if(jobs, [&](std::uint32_t id) {
+    const JobRecord* const job = cluster.find(core::JobId{id});
+    return job != nullptr && !(job->purged && job->purged->outputs);
+  });
+  reply["purges"] = cluster.purge_count();
+  base::JsonRecord record(reply);
+  protocol::job_ids_field(record, "purged_jobs", jobs);
+}
+
 void finish_upload(const Call& call, const core::ReplicaAttempt& key, std::uint64_t bytes,
                    const core::Result<void>& unpacked) {
   AgentBackend& agents = call.backends.agents();
@@ -165,8 +176,11 @@ void call_agent_heartbeat(Call&& call) {
   }
   const auto taken = call.backends.agents().take_heartbeat(
       node, heartbeat, digest,
-      [&events, &backends = call.backends, node, responder = call.responder] {
-        responder->answer(CallAnswer{assignment_json(events, backends, node), {}});
+      [&events, &backends = call.backends, node, responder = call.responder,
+       cached = heartbeat.cached_jobs] {
+        Json reply = assignment_json(events, backends, node);
+        add_purges(reply, events.cluster(), cached);
+        responder->answer(CallAnswer{std::move(reply), {}});
       });
   if (!taken) return refuse(call, taken.error());
   if (is_followed) call.backends.agents().reply_within(node, core::seconds(1));

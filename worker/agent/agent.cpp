@@ -21,6 +21,7 @@
 #include "base/text/json_record.hpp"
 #include "formats/hardware/host_class.hpp"
 #include "protocol/credentials.hpp"
+#include "worker/agent/purge_watch.hpp"
 #include "worker/replica_folder.hpp"
 
 namespace nexa::worker {
@@ -40,6 +41,8 @@ struct Assignment {
   std::vector<Replica> replicas;
   std::uint32_t heartbeat_ms = 5000;
   std::uint64_t revision = 0;
+  std::uint64_t purges = 0;
+  std::vector<std::uint32_t> purged_jobs;
 };
 
 void assignment_fields(base::JsonRecord& json, Assignment& assignment) {
@@ -52,6 +55,8 @@ void assignment_fields(base::JsonRecord& json, Assignment& assignment) {
             });
   json.field("heartbeat_ms", assignment.heartbeat_ms);
   json.field("revision", assignment.revision);
+  if (json.has("purges")) json.field("purges", assignment.purges);
+  protocol::job_ids_field(json, "purged_jobs", assignment.purged_jobs);
 }
 
 bool is_within_own_hours(const AgentConfig& config) {
@@ -237,6 +242,7 @@ class Agent {
     heartbeat.process = process_;
     heartbeat.host_class =
         config_.host_class.empty() ? formats::detect_host_class() : config_.host_class;
+    heartbeat.cached_jobs = purges_.questions();
     heartbeat.waits =
         !is_leaving && status_.contains("state") && status_.value("error", "").empty();
     if (config_.offer.revision > assignment_.revision) heartbeat.offer = config_.offer;
@@ -309,6 +315,7 @@ class Agent {
     for (const auto& [key, replica] : replicas_) replica->stop();
     replicas_ = std::move(assigned);
     remove_unassigned();
+    purges_.follow(context_.home, assignment_.purges, assignment_.purged_jobs);
     constexpr std::size_t kept_images = 3;
     context_.home.remove_old_images(returns_in_a_row_ > 0 ? 0 : kept_images);
     if (Clock::now() >= next_trim_) {
@@ -348,6 +355,7 @@ class Agent {
   Clock::time_point next_trim_;
   Clock::time_point next_sample_;
   MachineUse use_;
+  PurgeWatch purges_;
   Json status_ = Json::object();
   std::map<core::ReplicaAttempt, std::unique_ptr<AgentReplica>> replicas_;
 };

@@ -45,6 +45,8 @@ struct AgentHome {
   [[nodiscard]] std::string replicas() const { return path + "/replicas"; }
   [[nodiscard]] std::string images() const { return path + "/images"; }
   [[nodiscard]] std::string inputs() const { return path + "/inputs"; }
+  /// For each cached input a symbolic link of its name, whose target is the last job that used it.
+  [[nodiscard]] std::string input_jobs() const { return path + "/input-jobs"; }
 
   /// Errors: `not_found` before the agent has joined; `corrupt`.
   [[nodiscard]] core::Result<AgentConfig> load() const;

@@ -254,7 +254,7 @@ Result<void> AgentReplica::fetch_task() {
   if (words_) return {};
   auto task = protocol::parse_replica_task(text, "the task");
   if (!task) return task.error();
-  task_ = std::move(*task);
+  task_ = *task;
   task_.node_key_file = context_.home.key_file();
   task_.images = context_.home.images();
   task_.copy_from.clear();
@@ -262,7 +262,8 @@ Result<void> AgentReplica::fetch_task() {
   task_.misbehaviour = {.fault = context_.fault};
   for (std::size_t i = 0; i < task_.inputs.size(); ++i)
     task_.inputs[i].path = folder_ + "/input-" + std::to_string(i);
-  events_.emplace_back(wall_clock(), "task sha256:" + core::to_hex(base::sha256(text)));
+  task->environment.clear();  // the log outlives the values, which must not be guessed from it
+  events_.emplace_back(wall_clock(), "task sha256:" + core::to_hex(base::sha256(to_json(*task))));
   // The chain is the same after a restart, and only this agent can compute it.
   const std::string purpose = "nexapod/agent-ticks/v1 " + task_.binding.nonce + ' ' + to_text(key_);
   const core::Digest secret =
@@ -304,6 +305,7 @@ Result<void> AgentReplica::fetch_input(std::size_t index) {
     done = download_input(index);
     if (done) InputCache::keep(context_.home, input);
   }
+  if (done) InputCache::note_use(context_.home, input, key_.job.value);
   context_.inputs.unlock(input);
   if (!done || !input.packed) return done;
   // The executor reports an invalid one as the job's fault.

@@ -8,7 +8,10 @@
 #include <filesystem>
 #include <system_error>
 #include <tuple>
+#include <utility>
 #include <vector>
+
+#include "base/text/values.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -19,6 +22,29 @@ constexpr std::size_t most_cached_inputs = 5000;
 /// Hard links share their mode, so a program has a file of its own.
 std::string cached_input_path(const AgentHome& home, const protocol::TaskInput& input) {
   return home.inputs() + '/' + core::to_hex(input.sha256) + (input.executable ? ".x" : "");
+}
+
+std::string job_link_of(const AgentHome& home, const std::filesystem::path& cached) {
+  return home.input_jobs() + '/' + cached.filename().string();
+}
+
+bool drop_cached_input(const AgentHome& home, const std::string& cached) {
+  ::unlink(job_link_of(home, cached).c_str());
+  return ::unlink(cached.c_str()) == 0;
+}
+
+/// The path of each cached input, and the last job that has used it.
+std::vector<std::pair<std::string, std::uint32_t>> cached_inputs(const AgentHome& home) {
+  std::vector<std::pair<std::string, std::uint32_t>> inputs;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(home.inputs(), error), end; !error && at != end;
+       at.increment(error)) {
+    std::error_code unknown;
+    const std::string job = std::filesystem::read_symlink(job_link_of(home, at->path()), unknown);
+    inputs.emplace_back(at->path(),
+                        static_cast<std::uint32_t>(base::parse_integer(job).value_or(0)));
+  }
+  return inputs;
 }
 
 }  // namespace
@@ -48,6 +74,27 @@ void InputCache::keep(const AgentHome& home, const protocol::TaskInput& input) {
   std::filesystem::create_hard_link(input.path, cached, ignored);
 }
 
+void InputCache::note_use(const AgentHome& home, const protocol::TaskInput& input,
+                          std::uint32_t job) {
+  const std::string link = job_link_of(home, cached_input_path(home, input));
+  std::error_code ignored;  // the input then counts as purged
+  std::filesystem::create_directory(home.input_jobs(), ignored);
+  std::filesystem::remove(link, ignored);
+  std::filesystem::create_symlink(std::to_string(job), link, ignored);
+}
+
+std::vector<std::uint32_t> InputCache::jobs(const AgentHome& home) {
+  std::set<std::uint32_t> jobs;
+  for (const auto& [path, job] : cached_inputs(home)) jobs.insert(job);
+  return {jobs.begin(), jobs.end()};
+}
+
+void InputCache::drop_inputs_of(const AgentHome& home, const std::vector<std::uint32_t>& jobs) {
+  for (const auto& [path, job] : cached_inputs(home)) {
+    if (std::ranges::count(jobs, job) != 0) drop_cached_input(home, path);
+  }
+}
+
 std::uint64_t InputCache::trim(const AgentHome& home, std::uint64_t bytes) {
   constexpr std::uint64_t block_bytes = 512;
   std::vector<std::tuple<std::int64_t, std::int64_t, std::uint64_t, std::string>> unused;
@@ -65,7 +112,7 @@ std::uint64_t InputCache::trim(const AgentHome& home, std::uint64_t bytes) {
   std::size_t count = unused.size();
   for (const auto& [second, nanosecond, size, path] : unused) {
     if (total <= bytes && count-- <= most_cached_inputs) break;
-    if (::unlink(path.c_str()) == 0) total -= size;
+    if (drop_cached_input(home, path)) total -= size;
   }
   return total;
 }

@@ -4,6 +4,7 @@
 #include <mutex>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "protocol/replica_task.hpp"
 #include "worker/agent/agent_home.hpp"
@@ -22,6 +23,11 @@ class InputCache {
   static bool link_to(const AgentHome& home, const protocol::TaskInput& input);
   /// Adds the file at `input.path`, or replaces the one with its digest.
   static void keep(const AgentHome& home, const protocol::TaskInput& input);
+  /// Records the last job that has used the input.
+  static void note_use(const AgentHome& home, const protocol::TaskInput& input, std::uint32_t job);
+  /// Those jobs, each once. Zero stands for an unknown one.
+  static std::vector<std::uint32_t> jobs(const AgentHome& home);
+  static void drop_inputs_of(const AgentHome& home, const std::vector<std::uint32_t>& jobs);
   /// Deletes files that no replica uses, the least recently used first, until at most `bytes` of
   /// them are left. Returns what is left.
   static std::uint64_t trim(const AgentHome& home, std::uint64_t bytes);
