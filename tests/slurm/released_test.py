@@ -49,6 +49,10 @@ class Release030(Release020):
     archive = "0.3.0-slurm.tar.gz"
 
 
+class Release040(Release020):
+    archive = "0.4.0-slurm.tar.gz"
+
+
 class StoredChecks(OnSlurm, CheckTest):
     @classmethod
     def setUpClass(cls):
@@ -119,6 +123,10 @@ class Release030Checks(StoredChecks):
             (self.state / name).unlink()
         self.start_daemon()
         self.assert_finished_checks()
+
+
+class Release040Checks(Release030Checks):
+    archive = "0.4.0-checks.tar.gz"
 
 
 class Format3Screening(StoredChecks):
