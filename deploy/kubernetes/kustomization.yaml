@@ -2,4 +2,4 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [nexad.yaml]
 images:
-  - {name: nexapod, newName: nexapod, newTag: 0.4.0-dev}  # where you pushed deploy/Containerfile
+  - {name: nexapod, newName: nexapod, newTag: 0.5.0-dev}  # where you pushed deploy/Containerfile
