@@ -4,24 +4,24 @@
 #include <utility>
 
 #include "base/sql/database.hpp"
+#include "base/sql/sqlite_file.hpp"
 
 namespace nexa::base {
 namespace {
 
 class Sqlite final : public Database {
  public:
-  explicit Sqlite(sqlite3* database) : database_(database) {}
+  Sqlite(std::string path, SqliteFile file) : path_(std::move(path)), file_(std::move(file)) {}
   Sqlite(const Sqlite&) = delete;
   Sqlite& operator=(const Sqlite&) = delete;
   ~Sqlite() override {
     for (const auto& [sql, statement] : statements_) sqlite3_finalize(statement);
-    sqlite3_close(database_);
   }
 
   core::Result<std::vector<Row>> run(const std::string& sql, const Row& parameters) override {
     sqlite3_stmt*& statement = statements_[sql];
     int status = statement == nullptr
-                     ? sqlite3_prepare_v2(database_, sql.c_str(), -1, &statement, nullptr)
+                     ? sqlite3_prepare_v2(file_.get(), sql.c_str(), -1, &statement, nullptr)
                      : SQLITE_OK;
     for (std::size_t i = 0; i < parameters.size() && status == SQLITE_OK; ++i) {
       status = sqlite3_bind_text64(statement, static_cast<int>(i + 1), parameters[i].data(),
@@ -43,31 +43,21 @@ class Sqlite final : public Database {
     return rows;
   }
 
-  [[nodiscard]] core::Error last_error() const {
-    const int code = sqlite3_errcode(database_);
-    const bool is_damaged = code == SQLITE_CORRUPT || code == SQLITE_NOTADB || code == SQLITE_ERROR;
-    return core::make_error(is_damaged ? core::ErrorCode::corrupt : core::ErrorCode::io,
-                            sqlite3_errmsg(database_));
-  }
-
  private:
-  sqlite3* database_;
+  [[nodiscard]] core::Error last_error() const { return sqlite_error(file_.get(), path_); }
+
+  std::string path_;
+  SqliteFile file_;
   std::map<std::string, sqlite3_stmt*> statements_;
 };
 
 }  // namespace
 
 core::Result<std::unique_ptr<Database>> open_sqlite(const std::string& path) {
-  // SQLite would take a relative path that begins with "file:" for a URI.
-  const std::string name = path.starts_with('/') ? path : "./" + path;
-  sqlite3* handle = nullptr;
-  const int status =
-      sqlite3_open_v2(name.c_str(), &handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr);
-  auto database = std::make_unique<Sqlite>(handle);
-  if (status != SQLITE_OK) return database->last_error();
-  // An administrator's sqlite3 may hold a lock for a moment.
-  for (const char* const sql :
-       {"PRAGMA busy_timeout = 5000", "PRAGMA journal_mode = WAL", "PRAGMA synchronous = NORMAL"}) {
+  auto file = open_sqlite_file(path, false);
+  if (!file) return file.error();
+  auto database = std::make_unique<Sqlite>(path, std::move(*file));
+  for (const char* const sql : {"PRAGMA journal_mode = WAL", "PRAGMA synchronous = NORMAL"}) {
     if (const auto done = database->run(sql, {}); !done) return done.error();
   }
   return std::unique_ptr<Database>(std::move(database));

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/os/key_value_file.hpp"
+#include "base/sql/key_value_file.hpp"
 
 namespace nexa::daemon {
 

@@ -1,4 +1,4 @@
-#include "base/os/key_value_file.hpp"
+#include "base/sql/key_value_file.hpp"
 
 #include <sqlite3.h>
 
@@ -8,25 +8,14 @@ namespace nexa::base {
 
 using core::Result;
 
-void KeyValueFile::Closer::operator()(sqlite3* database) const {
-  sqlite3_close_v2(database);
-}
-
 void KeyValueFile::Closer::operator()(sqlite3_stmt* statement) const {
   sqlite3_finalize(statement);
 }
 
 Result<KeyValueFile> KeyValueFile::open(const std::string& path, bool read_only) {
-  const int flags = read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
-  // SQLite would take a relative path that begins with "file:" for a URI.
-  const std::string name = path.starts_with('/') ? path : "./" + path;
-  sqlite3* database = nullptr;
-  const int status = sqlite3_open_v2(name.c_str(), &database, flags, nullptr);
-  KeyValueFile file(path, database);
-  if (status != SQLITE_OK) return file.last_error();
-
-  constexpr int wait_for_lock_ms = 5000;
-  sqlite3_busy_timeout(database, wait_for_lock_ms);
+  auto database = open_sqlite_file(path, read_only);
+  if (!database) return database.error();
+  KeyValueFile file(path, std::move(*database));
   if (read_only) return file;
   // EXTRA also syncs the directory after a commit, without which a power loss could undo it.
   for (const char* const sql :
@@ -35,14 +24,6 @@ Result<KeyValueFile> KeyValueFile::open(const std::string& path, bool read_only)
     if (auto done = file.run(sql); !done) return done.error();
   }
   return file;
-}
-
-core::Error KeyValueFile::last_error() const {
-  const int code = sqlite3_errcode(database_.get());
-  const bool is_damaged = code == SQLITE_CORRUPT || code == SQLITE_NOTADB || code == SQLITE_ERROR;
-  return core::make_error(is_damaged ? core::ErrorCode::corrupt : core::ErrorCode::io,
-                          sqlite3_errmsg(database_.get()), {},
-                          {.file = path_, .line = 0, .column = 0});
 }
 
 Result<std::vector<std::string>> KeyValueFile::run(

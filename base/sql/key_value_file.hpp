@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sql/sqlite_file.hpp"
 #include "core/result.hpp"
 
-struct sqlite3;
 struct sqlite3_stmt;
 
 namespace nexa::base {
@@ -37,18 +37,18 @@ class KeyValueFile {
 
  private:
   struct Closer {
-    void operator()(sqlite3* database) const;
     void operator()(sqlite3_stmt* statement) const;
   };
 
-  KeyValueFile(std::string path, sqlite3* database) : path_(std::move(path)), database_(database) {}
+  KeyValueFile(std::string path, SqliteFile database)
+      : path_(std::move(path)), database_(std::move(database)) {}
   /// Runs a statement, which must be a literal, and returns the first column of its rows.
   [[nodiscard]] core::Result<std::vector<std::string>> run(
       const char* sql, const std::vector<std::string_view>& parameters = {}) const;
-  [[nodiscard]] core::Error last_error() const;
+  [[nodiscard]] core::Error last_error() const { return sqlite_error(database_.get(), path_); }
 
   std::string path_;
-  std::unique_ptr<sqlite3, Closer> database_;
+  SqliteFile database_;
   mutable std::map<const char*, std::unique_ptr<sqlite3_stmt, Closer>> statements_;
   std::unique_ptr<std::mutex> mutex_ = std::make_unique<std::mutex>();
 };
