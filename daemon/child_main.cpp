@@ -8,12 +8,14 @@
 
 #include "base/os/read_file.hpp"
 #include "daemon/api/relay.hpp"
+#include "daemon/store/replica_seal.hpp"
 #include "daemon/verify/examination.hpp"
 #include "daemon/verify/examiners.hpp"
 #include "daemon/verify/result_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/child_main.hpp"
+#include "worker/executor.hpp"
 #include "worker/replica_folder.hpp"
 
 namespace nexa::daemon {
@@ -85,7 +87,11 @@ int run_examiner(const std::string& folder) {
 std::optional<int> run_child(std::string_view mode, const std::string& folder) {
   if (mode == examine_result_mode) return run_examiner(folder);
   if (mode == relay_mode) return run_relay(folder);
-  return worker::run_child(mode, folder);
+  const auto status = worker::run_child(mode, folder);
+  // Without a seal the replica counts all the same.
+  if (mode == worker::execute_replica_mode && status == 0)
+    static_cast<void>(seal_replica(folder).has_value());
+  return status;
 }
 
 }  // namespace nexa::daemon

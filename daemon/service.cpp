@@ -23,6 +23,7 @@
 #include "daemon/events/job_packer.hpp"
 #include "daemon/events/record_expiry.hpp"
 #include "daemon/events/retention.hpp"
+#include "daemon/events/scrubber.hpp"
 #include "daemon/http/http_gateway.hpp"
 #include "daemon/screening/job_watcher.hpp"
 #include "daemon/screening/screener.hpp"
@@ -135,6 +136,7 @@ class Service {
     if (!packing) return packing.error();
     packing_ = std::move(*packing);
     packer_.emplace(events(), *packing_);
+    scrubber_.emplace(events(), *packing_, [this] { api_->lists().rebuild(); });
     // Threads of their own, so that a large gather delays no download.
     auto staging = base::Workers::create(poller, 2);
     if (!staging) return staging.error();
@@ -308,20 +310,22 @@ class Service {
         if (next) timeout = std::min(*next, timeout.value_or(*next));
       };
       for (const auto next : {retention_->until_next_event(), expiry_->until_next_event(),
-                              packer_->until_next_event(), screener_->until_next_event(),
-                              billing_->until_next_event(), watcher_->until_next_event(),
-                              api_->lists().until_next_event()}) {
+                              packer_->until_next_event(), scrubber_->until_next_event(),
+                              screener_->until_next_event(), billing_->until_next_event(),
+                              watcher_->until_next_event(), api_->lists().until_next_event()}) {
         shorten(next);
       }
       for (const auto& gateway : gateways_) shorten(gateway->until_next_event());
       const auto before_handlers = [this] {
         if (lease_) lease_->check();
         events().watch().look();
+        events().damage().unreadable_record.reset();
       };
       if (auto waited = poller.wait(timeout, before_handlers); !waited) return waited;
       retention_->advance();
       expiry_->advance();
       packer_->advance();
+      scrubber_->advance();
       billing_->advance();
       watcher_->advance();
       if (auto done = settle(); !done) return done;
@@ -363,6 +367,7 @@ class Service {
   std::optional<RetentionSweeper> retention_;
   std::optional<RecordExpiry> expiry_;
   std::optional<JobPacker> packer_;
+  std::optional<Scrubber> scrubber_;
   std::optional<InputStager> stager_;
   std::optional<SlurmBilling> billing_;
   std::optional<JobWatcher> watcher_;

@@ -163,6 +163,7 @@ Result<void> LedgerJournal::read_lines(ledger::Ledger* ledger) {
   entries_ = chain_.size();
   head_ = chain_.head();
   committed_ = entries_;
+  committed_head_ = head_;
   recovery_.entries = committed_;
   if (remembered_ && remembered_->size > committed_) {
     return refused(
@@ -270,6 +271,7 @@ Result<void> LedgerJournal::commit() {
   size_ += written_;
   written_ = 0;
   committed_ = entries_;
+  committed_head_ = head_;
   return {};
 }
 

@@ -13,6 +13,7 @@
 #include "core/time.hpp"
 #include "journal/checkpoint.hpp"
 #include "journal/checkpoint_memory.hpp"
+#include "journal/ledger_end.hpp"
 #include "journal/ledger_line.hpp"
 #include "journal/ledger_opening.hpp"
 #include "ledger/accounts/journal.hpp"
@@ -95,6 +96,7 @@ class LedgerJournal final : public ledger::Journal {
   /// The tree over all entries, committed or not.
   [[nodiscard]] ledger::TreeHead tree_head();
   [[nodiscard]] std::uint64_t committed_entries() const { return committed_; }
+  [[nodiscard]] LedgerEnd committed_end() const { return {committed_, committed_head_}; }
   /// Bytes of the entries that are committed.
   [[nodiscard]] std::uint64_t size() const { return size_; }
   /// All entries must be committed.
@@ -129,6 +131,7 @@ class LedgerJournal final : public ledger::Journal {
   std::uint64_t size_ = 0;       ///< bytes that are committed
   std::uint64_t reserved_ = 0;   ///< disk space, in bytes from the front
   std::uint64_t committed_ = 0;  ///< entries
+  core::Digest committed_head_;
   LedgerRecovery recovery_;
   std::optional<core::Error> failure_;
 };

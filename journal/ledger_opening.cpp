@@ -43,7 +43,12 @@ void opening_fields(base::JsonRecord& json, LedgerOpening& opening) {
   json.field("subtrees", texts);
   json.field("body_bytes", opening.body_bytes, 0, most);
   json.field("body_sha256", opening.body_digest);
+  // The hash chain and the checkpoints vouch for the other members.
+  const core::Digest expected = base::sha256(opening.origin + ' ' + std::to_string(time.count()));
+  core::Digest stored = expected;
+  if (json.has("name_and_time_sha256", true)) json.field("name_and_time_sha256", stored);
   if (!json.is_reading()) return;
+  json.require(stored == expected, "name_and_time_sha256", "the digest of 'ledger' and 't_us'");
   std::vector<core::Digest> subtrees;
   for (const std::string& text : texts) {
     if (const auto digest = base::digest_of_hex(text)) subtrees.push_back(*digest);

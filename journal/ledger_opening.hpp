@@ -61,6 +61,7 @@ class LedgerLines {
   /// Errors: those of `base::open_bytes` and `parse_opening`.
   static core::Result<LedgerLines> open(const std::string& path);
 
+  [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const LedgerOpening& opening() const { return opening_; }
   /// Must precede `next`. Either function may be empty. Errors: `corrupt`, those of reading.
   core::Result<void> read_body(const TakeAccount& take_account, const TakePending& take_pending);

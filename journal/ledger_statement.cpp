@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "journal/ledger_chain_check.hpp"
 #include "journal/ledger_opening.hpp"
-#include "journal/ledger_walk.hpp"
 
 namespace nexa::journal {
 namespace {
@@ -139,25 +139,14 @@ class StatementReader {
 
 }  // namespace
 
-core::Result<FileStatement> read_statement(const std::string& path, std::uint64_t entries,
+core::Result<FileStatement> read_statement(const std::string& path, const LedgerEnd& end,
                                            const std::string& account, core::Time since) {
   auto lines = LedgerLines::open(path);
   if (!lines) return lines.error();
   StatementReader reader(account, since);
   if (auto opened = reader.open(*lines, true); !opened) return opened.error();
-  LedgerWalk walk(nullptr);
-  walk.start_after(lines->opening().chain);
-  std::string line;
-  while (walk.chain().size() < entries) {
-    const auto more = lines->next(line);
-    if (!more) return more.error();
-    if (!*more) line.clear();  // which is no entry
-    if (auto wrong = walk.add(line)) {
-      wrong->error.where.file = path;
-      return wrong->error;
-    }
-    reader.add(walk.line());
-  }
+  const auto walked = walk_to_end(*lines, end, [&](const LedgerLine& line) { reader.add(line); });
+  if (!walked) return walked.error();
   return reader.take();
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "journal/ledger_end.hpp"
 #include "ledger/accounts/statement.hpp"
 
 namespace nexa::journal {
@@ -17,10 +18,10 @@ struct FileStatement {
   std::optional<core::Time> archived_until{};  ///< the statement has no lines up to then
 };
 
-/// What `ledger::statement` gives for an account from `since` on, from the first `entries` lines of
-/// a ledger file. Takes one pass over the file, and memory for the account's open pending transfers
+/// What `ledger::statement` gives for an account from `since` on, from a ledger file up to `end`.
+/// Takes one pass over the file, and memory for the account's open pending transfers
 /// and the result. Errors: `corrupt`, those of reading.
-core::Result<FileStatement> read_statement(const std::string& path, std::uint64_t entries,
+core::Result<FileStatement> read_statement(const std::string& path, const LedgerEnd& end,
                                            const std::string& account, core::Time since);
 
 /// The same from those lines of a ledger that concern the account, in their order. They include its

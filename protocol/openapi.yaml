@@ -2688,7 +2688,7 @@ components:
          not_compared: {type: array, items: {$ref: "#/components/schemas/CheckedFile"}},
          differing_count: {type: integer}, masked_count: {type: integer},
          not_compared_count: {type: integer}, diagnosis: {$ref: "#/components/schemas/Diagnosis"},
-         kept: {type: string}}
+         kept: {type: string}, damage: {type: string}}
     Checks:
       type: object
       required: [checks]

@@ -186,6 +186,8 @@ class Executor {
     auto ran = isolation::run_job_sandboxed(run);
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_source(ran.error());
+    // Again, since the job may have read them hours after its start.
+    if (auto verified = verify_inputs(task_); !verified) return failure_of_source(verified.error());
     const isolation::SandboxedRun& outcome = ran->outcome;
     if (outcome.end != isolation::JobEnd::exited || outcome.status != 0) {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();

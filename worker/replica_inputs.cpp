@@ -25,19 +25,30 @@ void set_owner_write_bit(const std::string& path) {
 
 }  // namespace
 
+Result<void> verify_inputs(const protocol::ReplicaTask& task) {
+  for (const protocol::TaskInput& input : task.inputs) {
+    const auto digest = base::sha256_file(input.path);
+    if (digest && *digest == input.sha256) continue;
+    if (input.from_job) {
+      return core::make_error(
+          core::ErrorCode::refused,
+          "the stored file behind the input '" + input.name + "' differs from the accepted result",
+          "it is damaged; submit the job again, and if that fails too, the earlier job");
+    }
+    return core::make_error(core::ErrorCode::refused,
+                            "the stored copy of the input '" + input.name + "' is damaged",
+                            "submit the job again");
+  }
+  return {};
+}
+
 Result<void> prepare_sources(const protocol::ReplicaTask& task) {
   if (!task.unavailable.empty()) {
     return core::make_error(core::ErrorCode::refused, task.unavailable);
   }
+  if (auto verified = verify_inputs(task); !verified) return verified;
   for (const protocol::TaskInput& input : task.inputs) {
     if (!input.from_job) continue;
-    const auto digest = base::sha256_file(input.path);
-    if (!digest || *digest != input.sha256) {
-      return core::make_error(
-          core::ErrorCode::refused,
-          "the stored file behind the input '" + input.name + "' differs from the accepted result",
-          "run the earlier job again");
-    }
     // The directory around it stays closed to other users.
     struct stat status {};
     if (::stat(input.path.c_str(), &status) != 0 ||

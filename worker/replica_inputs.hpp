@@ -9,8 +9,12 @@
 
 namespace nexa::worker {
 
-/// Checks the inputs that are outputs of earlier jobs, and makes them readable for the job.
-/// Errors: `refused`, `io`.
+/// Hashes all inputs. Replicas on one machine read the same file, so they would agree on the result
+/// of a damaged one. Errors: `refused`.
+core::Result<void> verify_inputs(const protocol::ReplicaTask& task);
+
+/// Verifies the inputs, and makes the outputs of earlier jobs readable for the job. Errors:
+/// `refused`, `io`.
 core::Result<void> prepare_sources(const protocol::ReplicaTask& task);
 
 /// The inputs of a sandboxed replica. Unpacked directories last as long as this object.

@@ -8,6 +8,8 @@
 
 namespace nexa::base {
 
+constexpr std::string_view frame_magic = "\x28\xb5\x2f\xfd";
+
 std::string compress(std::string_view bytes) {
   thread_local const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
                                                                                   ZSTD_freeCCtx);
@@ -22,7 +24,17 @@ std::string compress(std::string_view bytes) {
 }
 
 bool is_compressed(std::string_view bytes) {
-  return bytes.starts_with("\x28\xb5\x2f\xfd");
+  return bytes.starts_with(frame_magic);
+}
+
+std::string_view find_frame(std::string_view bytes) {
+  for (std::size_t at = bytes.find(frame_magic); at != std::string_view::npos;
+       at = bytes.find(frame_magic, at + 1)) {
+    const std::string_view rest = bytes.substr(at);
+    const std::size_t size = ZSTD_findFrameCompressedSize(rest.data(), rest.size());
+    if (ZSTD_isError(size) == 0) return rest.substr(0, size);
+  }
+  return {};
 }
 
 core::Result<std::string> decompress(std::string_view frame, std::size_t most_bytes) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <fcntl.h>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -13,6 +14,7 @@
 
 #include "base/crypto/sha256.hpp"
 #include "base/os/storage.hpp"
+#include "base/os/subprocess.hpp"
 #include "base/text/values.hpp"
 #include "base/text/words.hpp"
 #include "base/tree/checksum_list.hpp"
@@ -20,6 +22,7 @@
 #include "cli/common/answer.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
+#include "cli/common/private_daemon.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
 #include "core/bytes/hex.hpp"
@@ -128,10 +131,6 @@ Result<void> archive_log(const Answered& plan, const std::string& archive,
 
 /// Makes the directory's ledger and checkpoint those of the plan. Returns the bytes that are new.
 Result<std::uint64_t> archive_ledger(const Answered& plan, const std::string& archive) {
-  if (!plan.contains("ledger_bytes")) {
-    return core::make_error(core::ErrorCode::unsupported, "this nexad cannot archive its ledger",
-                            "restart it with the current release");
-  }
   if (auto made = base::make_folders(archive); !made) return made.error();
   auto added =
       journal::extend_archive(text_in(plan, "state") + "/ledger.jsonl", archive + "/ledger.jsonl",
@@ -199,6 +198,21 @@ Result<void> finish_backup(const std::string& directory, const Answered& plan) {
       text_in(member(plan, "texts"), "identity") + core::to_hex(base::sha256(*list)) + '\n');
 }
 
+/// The checksums of a backup would vouch for damage that the state had before. nexad names it.
+Result<void> verify_new_backup(const std::string& directory) {
+  const auto nexad = find_nexad();
+  if (!nexad) return nexad.error();
+  const base::FileDescriptor nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
+  const auto check = base::Subprocess::spawn(
+      {.arguments = {*nexad, "--check", "--state", directory}, .output = nowhere.get()});
+  if (!check) return check.error();
+  if (check->wait() == 0) return {};
+  return core::make_error(
+      core::ErrorCode::corrupt,
+      "the backup in '" + directory + "' is complete, but has damaged files",
+      "keep the earlier backups, repair the state directory, and back up again");
+}
+
 Result<Answered> take_backup(const BackupArguments& given) {
   if (given.directory.empty() && given.archive.empty() && given.ledger_archive.empty()) {
     return core::make_error(core::ErrorCode::invalid_argument, "name a directory for the backup",
@@ -238,6 +252,7 @@ Result<Answered> take_backup(const BackupArguments& given) {
   }
   if (done && copies) done = finish_backup(real_path_of(given.directory), plan);
   if (!done && copies) isolation::native::remove_tree(given.directory);
+  if (done && copies) done = verify_new_backup(real_path_of(given.directory));
   if (!done) return done.error();
   return Answered{{"events", plan["events"]},
                   {"files", copied.files},

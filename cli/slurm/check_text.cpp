@@ -46,6 +46,7 @@ std::string details_text(const Answered& check) {
   // A node of release 0.3 lists only files.
   text += details.contains("excused") ? excused_text(details)
                                       : listed_files("masked", details, "masked");
+  if (details.contains("damage")) text += "  " + cell(details, "damage") + '\n';
   text += listed_files("not compared", details, "not_compared");
   if (details.contains("kept"))
     text += base::labelled_line("kept", "the replicas' files are in " + cell(details, "kept"));

@@ -22,6 +22,7 @@
 #include "daemon/store/agent_uploads.hpp"
 #include "daemon/store/input_copies.hpp"
 #include "daemon/store/input_owners.hpp"
+#include "daemon/tasks/stored_result.hpp"
 
 namespace nexa::daemon {
 
@@ -81,6 +82,8 @@ class Api {
   std::map<std::string, unsigned> open_proofs;
   /// Of the HTTP server; empty: there is none.
   std::string url;
+  /// Workers may use it after the API has ended.
+  std::shared_ptr<VerifiedTrees> verified_trees = std::make_shared<VerifiedTrees>();
   SignInCodes sign_in_codes;
   LoadHistory load_history;
   RepeatedCalls repeated_calls;

@@ -14,6 +14,7 @@
 #include "core/build_info.hpp"
 #include "core/suggest.hpp"
 #include "daemon/api/calls_restore.hpp"
+#include "daemon/api/damage_guard.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -163,6 +164,7 @@ void refuse_member(const Call& call, const char* name, const std::string& expect
 }  // namespace
 
 core::Result<void> Call::record(const ClusterFact& fact) const {
+  if (const auto& damage = events.damage().unreadable_record) return *damage;
   responder->before_change();
   return events.tell(fact);
 }
@@ -175,8 +177,14 @@ void serve_call(std::string_view name, Call&& call) {
     if (!objection.empty()) return refuse(call, core::ErrorCode::refused, std::move(objection));
     // The call comes again with its body.
     const std::string user = call.awaits_body ? "" : call.caller.user;
-    if (call.api.repeated_calls.admit(call.events, user, name, call.params, call.responder))
-      found->serve(std::move(call));
+    if (!call.api.repeated_calls.admit(call.events, user, name, call.params, call.responder))
+      return;
+    DamageLog& damage = call.events.damage();
+    const auto guard = std::make_shared<DamageGuard>(call.responder, damage);
+    call.responder = guard;
+    found->serve(std::move(call));
+    guard->remember_damage();
+    damage.unreadable_record.reset();
     return;
   }
   std::array<std::string_view, all_calls.size()> names{};

@@ -15,6 +15,7 @@
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/restore.hpp"
 #include "daemon/store/state_identity.hpp"
+#include "daemon/store/stored_parts.hpp"
 #include "journal/ledger_trim.hpp"
 
 namespace nexa::daemon {
@@ -61,6 +62,30 @@ void trim_ledger(Call&& call, std::uint64_t archived, core::Duration kept) {
                      });
 }
 
+/// Archives are kept for good, and nexad drops what they have, so they must get no damaged part.
+void answer_if_sound(Call&& call, std::vector<StoredPart> parts, Json plan) {
+  const StateStore& store = call.events.store();
+  const auto damage = std::make_shared<std::vector<std::pair<StoredPart, core::Error>>>();
+  const auto asked = std::make_shared<const Call>(std::move(call));
+  asked->workers.run(
+      [damage, parts = std::move(parts), state = asked->events.state(),
+       ends = StoredEnds{store.log().facts(), store.ledger().position()}] {
+        for (const StoredPart part : parts) {
+          for (core::Error& error : verify_part(state, part, ends).damage)
+            damage->emplace_back(part, std::move(error));
+        }
+      },
+      [damage, asked, plan = std::move(plan)] {
+        if (damage->empty()) return answer_with(*asked, plan);
+        const auto& [part, error] = damage->front();
+        asked->events.hold_files({});
+        asked->events.damage().suspect(part);
+        refuse(*asked, error.code,
+               "cannot archive the damaged file " + error.where.file + ": " + error.message,
+               error.hint);
+      });
+}
+
 }  // namespace
 
 void call_backup_begin(Call&& call) {
@@ -100,7 +125,12 @@ void call_backup_begin(Call&& call) {
                                 {"spare", store.can_spare(segment)}});
   }
   events.hold_files([responder = call.responder] { return responder->is_connected(); });
-  answer_with(call, std::move(plan));
+  std::vector<StoredPart> archived;
+  // Without the archived events, the other two cannot be rebuilt.
+  if (*closes_log)
+    archived = {{StoredPart::event_log}, {StoredPart::history}, {StoredPart::ledger}};
+  if (*archives_ledger && !*closes_log) archived = {{StoredPart::ledger}};
+  answer_if_sound(std::move(call), std::move(archived), std::move(plan));
 }
 
 void call_backup_end(Call&& call) {

@@ -95,10 +95,15 @@ std::optional<AskedOutputs> asked_outputs(const Call& call) {
   return std::nullopt;
 }
 
+StoredResult stored_result_of(const Call& call, const AskedOutputs& asked) {
+  return asked.is_named
+             ? StoredResult::of_replica(call.events, *asked.job, *asked.replica)
+             : StoredResult::of_verdict(call.events, *asked.job, StoredResult::Fallback::valid);
+}
+
 /// Hands a plain file over.
-void answer_file(const Call& call, const ReplicaFiles& files, const std::string& directory,
+void answer_file(const Call& call, core::Result<base::FileDescriptor> opened,
                  const std::string& name) {
-  auto opened = files.open(directory + name);
   if (!opened) return refuse(call, opened.error());
   base::FileDescriptor& file = *opened;
   struct stat found {};
@@ -195,17 +200,30 @@ void call_input_find(Call&& call) {
     json.require(digests.size() <= most_digests, "sha256", "a list of at most 5000 digests");
   });
   if (!is_valid) return;
-  Json found = Json::array();
+  const auto stored = std::make_shared<std::vector<core::Digest>>();
   for (const std::string& text : digests) {
     const auto digest = base::digest_of_hex(text);
-    if (digest && has_input(call, *digest)) found.push_back(text);
+    if (digest && has_input(call, *digest)) stored->push_back(*digest);
   }
-  answer_with(call, {{"found", std::move(found)}});
+  // A damaged input is deleted, so that the client uploads it again.
+  const auto asked = std::make_shared<const Call>(std::move(call));
+  asked->workers.run(
+      [stored, cache = asked->tasks.cache()] {
+        std::erase_if(*stored,
+                      [&](const core::Digest& one) { return !cache.verify(one).value_or(false); });
+      },
+      [stored, asked] {
+        Json found = Json::array();
+        for (const core::Digest& digest : *stored) found.push_back(core::to_hex(digest));
+        answer_with(*asked, {{"found", std::move(found)}});
+      });
 }
 
 bool has_failed_files(const Call& call, const JobRecord& job, const ReplicaRecord& replica) {
-  return replica.lost && replica.lost->ending == coordinator::ReplicaEnding::error &&
-         call.events.files_of(job, replica).kind_of("outputs");
+  if (!replica.lost || replica.lost->ending != coordinator::ReplicaEnding::error) return false;
+  const ReplicaFiles files = call.events.files_of(job, replica);
+  // Whoever asks for damaged files gets that answer.
+  return files.kind_of("outputs") || !files.seal();
 }
 
 void call_job_result(Call&& call) {
@@ -224,9 +242,7 @@ void call_job_result(Call&& call) {
   };
   base::Workers& workers = call.workers;
   const auto listing = std::make_shared<Listing>(Listing{
-      asked->is_named ? StoredResult::of_replica(call.events, job, *asked->replica)
-                      : StoredResult::of_verdict(call.events, job, StoredResult::Fallback::valid),
-      job.description.outputs,
+      stored_result_of(call, *asked), job.description.outputs,
       Json{{"job", job.id.value}, {"outcome", is_accepted ? "accepted" : to_text(job.phase())}},
       std::move(call), std::nullopt});
   add_assurance(listing->head, job, listing->call.events.cluster().calendar());
@@ -234,10 +250,11 @@ void call_job_result(Call&& call) {
   add_input_warnings(listing->head, listing->call, job);
   if (asked->is_named) listing->head["assurance"] = verify::assurance_json(assurance);
   workers.run(
-      [listing, is_verified] {
-        const auto result = listing->stored.find_intact();
+      [listing, is_verified, trees = listing->call.api.verified_trees] {
+        auto result = listing->stored.find_intact();
         listing->files = result ? core::Result(result_json(*result, listing->outputs, is_verified))
                                 : core::Result<Json>(result.error());
+        if (result) trees->add(std::move(result->tree));
       },
       [listing] {
         if (!*listing->files) return refuse(listing->call, listing->files->error());
@@ -253,7 +270,14 @@ void call_job_file(Call&& call) {
   if (!name) return;
   const auto asked = asked_outputs(call);
   if (!asked) return;
-  answer_file(call, call.events.files_of(*asked->job, *asked->replica), "outputs/", *name);
+  const auto file = std::make_shared<core::Result<base::FileDescriptor>>(base::FileDescriptor());
+  StoredResult stored = stored_result_of(call, *asked);
+  const auto waiting = std::make_shared<const Call>(std::move(call));
+  waiting->workers.run(
+      [file, name = *name, stored = std::move(stored), trees = waiting->api.verified_trees] {
+        *file = stored.open(name, *trees);
+      },
+      [file, name = *name, waiting] { answer_file(*waiting, std::move(*file), name); });
 }
 
 void call_job_log(Call&& call) {
@@ -276,7 +300,7 @@ void call_job_log(Call&& call) {
     return;
   }
   const std::string name = *stream == "signed" ? protocol::job_log_file : *stream;
-  answer_file(call, call.events.files_of(*job, *job->find(replica)), "", name);
+  answer_file(call, call.events.files_of(*job, *job->find(replica)).open(name), name);
 }
 
 void call_job_archive(Call&& call) {

@@ -56,7 +56,9 @@ core::Result<isolation::LogPart> part_of_log(const Call& call, const JobRecord& 
   const NodeRecord& node = call.events.cluster().nodes()[replica.node.value];
   if (replica.phase != ReplicaPhase::on_node || (!node.agent && call.backends.local() != nullptr)) {
     const std::string name(protocol::log_stream_names.at(stream));
-    const auto held = call.events.files_of(job, replica).directory();
+    const ReplicaFiles files = call.events.files_of(job, replica);
+    if (const auto verified = files.open(name); !verified) return verified.error();
+    const auto held = files.directory();
     if (!held) return held.error();
     return isolation::read_log_part(held->path + '/' + name, offset, most_part_bytes);
   }

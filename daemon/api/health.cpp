@@ -53,6 +53,33 @@ Condition stock_condition(const Call& call, Shortage kind) {
   return condition;
 }
 
+Condition storage_condition(const Call& call) {
+  const DamageLog& log = call.events.damage();
+  Condition condition{.name = "storage",
+                      .found = "no damage so far; the first scrub has not ended"};
+  if (log.scrubbed) {
+    condition.found = "no damage in the scrub that ended at " +
+                      whole_date_text(call.events.cluster().calendar().date_of(*log.scrubbed));
+  }
+  if (!log.found.empty()) {
+    std::size_t count = 0;
+    for (const auto& [part, damage] : log.found) count += damage.size();
+    const core::Error& first = log.found.begin()->second.front();
+    condition.state = ConditionState::problem;
+    condition.found = "damage in " + base::counted(count, "place");
+    // They name other users' jobs and files.
+    if (call.caller.is_admin)
+      condition.found += ", first " + first.where.file + ": " + first.message;
+    condition.help = (call.caller.is_admin ? first.hint + "; " : "") + "'nexad --check' lists all";
+  } else if (log.repairs > 0) {
+    condition.state = ConditionState::warning;
+    condition.found = "damage in " + base::counted(log.repairs, "place") +
+                      " was repaired or deleted since nexad started";
+    condition.help = "test the disk and the memory of nexad's host; its log names the files";
+  }
+  return condition;
+}
+
 Condition clock_condition(const EventSink& events) {
   const Calendar& calendar = events.cluster().calendar();
   const std::string date = whole_date_text(events.date());
@@ -146,6 +173,7 @@ Condition formula_condition(const Cluster& cluster) {
 std::vector<Condition> health_of(const Call& call) {
   return {stock_condition(call, Shortage::bytes),
           stock_condition(call, Shortage::inodes),
+          storage_condition(call),
           clock_condition(call.events),
           certificate_condition(call),
           loop_condition(call.events),

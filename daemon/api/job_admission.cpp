@@ -107,6 +107,10 @@ core::Result<std::string> uploaded_path(const Call& call, const std::string& dig
                                         const std::string& what) {
   const auto sha256 = base::digest_of_hex(digest);
   auto path = sha256 && has_input(call, *sha256) ? call.tasks.cache().find(*sha256) : std::nullopt;
+  if (path && !call.tasks.cache().verify(*sha256).value_or(false)) {
+    return core::make_error(core::ErrorCode::corrupt, "nexad's copy of " + what + " is damaged",
+                            "upload it again");
+  }
   if (path) return std::move(*path);
   return core::make_error(core::ErrorCode::not_found, what + " has not been uploaded");
 }

@@ -113,6 +113,11 @@ void ListIndex::advance() {
   open();
 }
 
+void ListIndex::rebuild() {
+  is_up_ = false;
+  must_rebuild_ = true;
+}
+
 void ListIndex::job_changed(core::JobId job) {
   if (!tables_) return;
   if (job.value <= last_job_ && stale_.insert(job.value).second) outdated_.insert(job.value);
@@ -123,6 +128,7 @@ void ListIndex::went_down(const core::Error& error) {
   if (std::exchange(last_problem_, error.message) != error.message) {
     spdlog::warn("cannot use the database, so lists and statements are slower: {}", error.message);
   }
+  if (error.where.file == events_.state().ledger()) events_.damage().suspect({StoredPart::ledger});
   is_up_ = false;
   next_write_ = events_.now() + between_connections;
 }
@@ -131,16 +137,17 @@ void ListIndex::open() {
   const auto opened = std::make_shared<Result<ListTables::Contents>>(ListTables::Contents{});
   const ListTables::Expected expected{.last_job = events_.cluster().next_job().value - 1,
                                       .purges = events_.cluster().purge_count(),
-                                      .rebuild = must_rebuild_};
+                                      .rebuild = std::exchange(must_rebuild_, false)};
   thread_->run([this, opened, expected] { *opened = tables_->open(expected); },
-               [this, opened] {
+               [this, opened, rebuilds = expected.rebuild] {
                  is_busy_ = false;
                  const auto changed = std::exchange(changed_in_batch_, {});
+                 must_rebuild_ = must_rebuild_ || (rebuilds && !*opened);
                  if (!*opened) return went_down(opened->error());
                  if (!std::exchange(last_problem_, {}).empty())
                    spdlog::info("the database is back");
+                 if (must_rebuild_) return;  // it was asked for meanwhile
                  is_up_ = is_behind_ = true;
-                 must_rebuild_ = false;
                  last_job_ = (*opened)->last_job;
                  stale_ = {(*opened)->live_jobs.begin(), (*opened)->live_jobs.end()};
                  stale_.insert(changed.begin(), changed.upper_bound(last_job_));
@@ -171,23 +178,24 @@ void ListIndex::write_batch() {
   const auto purges =
       batch->jobs.size() < jobs_per_batch ? std::optional(cluster.purge_count()) : std::nullopt;
   written_state_ = cluster.time();
-  const std::uint64_t entries = events_.committed_entries();
+  const journal::LedgerEnd end = events_.store().ledger().committed_end();
   const bool has_expired = std::exchange(expired_, ids.expired) != ids.expired;
   thread_->run(
-      [this, batch, purges, entries, gaps = has_expired ? ids.gaps : decltype(ids.gaps)()] {
-        batch->done = tables_->add(batch->jobs, purges, entries);
+      [this, batch, purges, end, gaps = has_expired ? ids.gaps : decltype(ids.gaps)()] {
+        batch->done = tables_->add(batch->jobs, purges, end);
         if (batch->done && !gaps.empty()) batch->done = tables_->drop_jobs(gaps);
         batch->entries = tables_->entries();
       },
-      [this, batch, entries] {
+      [this, batch, entries = end.entries] {
         is_busy_ = false;
         const auto changed = std::exchange(changed_in_batch_, {});
         if (!batch->done) return went_down(batch->done.error());
         for (const ListedJob& job : batch->jobs) {
           last_job_ = std::max(last_job_, job.id);
           stale_.erase(job.id);
+          // A job whose record is damaged stays stale too, so that lists report the damage.
           const bool is_live =
-              job.state.empty() && events_.cluster().find(core::JobId{job.id}) != nullptr;
+              job.state.empty() && events_.cluster().job_ids().contains(core::JobId{job.id});
           if (is_live || changed.contains(job.id)) stale_.insert(job.id);
           outdated_.erase(job.id);
           if (!is_live && changed.contains(job.id)) outdated_.insert(job.id);
@@ -270,10 +278,13 @@ void ListIndex::read_from_file(const std::string& account, core::Time since, Sta
   const auto read = std::make_shared<Result<journal::FileStatement>>(journal::FileStatement{});
   workers_.run(
       [read, account, since, path = events_.state().ledger(),
-       entries = events_.committed_entries()] {
-        *read = journal::read_statement(path, entries, account, since);
+       end = events_.store().ledger().committed_end()] {
+        *read = journal::read_statement(path, end, account, since);
       },
-      [read, done = std::move(done)] { done(*read); });
+      [this, read, done = std::move(done)] {
+        if (!*read) events_.damage().suspect({StoredPart::ledger});
+        done(*read);
+      });
 }
 
 void ListIndex::read_statement(const std::string& account, core::Time since, StatementRead done) {
@@ -281,8 +292,8 @@ void ListIndex::read_statement(const std::string& account, core::Time since, Sta
   if (!is_up_ || lag() > most_caught_up) return read_from_file(account, since, std::move(done));
   const auto read = std::make_shared<Result<journal::FileStatement>>(journal::FileStatement{});
   thread_->run(
-      [this, read, account, since, entries = events_.committed_entries()] {
-        const auto added = tables_->add({}, std::nullopt, entries);
+      [this, read, account, since, end = events_.store().ledger().committed_end()] {
+        const auto added = tables_->add({}, std::nullopt, end);
         *read = added ? tables_->statement(account, since) : added.error();
       },
       [this, read, account, since, done = std::move(done)] {

@@ -43,6 +43,8 @@ class ListIndex {
   void read_statement(const std::string& account, core::Time since, StatementRead done);
 
   void job_changed(core::JobId job);
+  /// Deletes the database's contents, and writes them again.
+  void rebuild();
   void advance();
   [[nodiscard]] std::optional<core::Duration> until_next_event() const;
   [[nodiscard]] bool is_up() const { return is_up_; }

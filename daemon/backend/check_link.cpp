@@ -8,11 +8,14 @@
 #include <utility>
 
 #include <cstdio>
+#include "base/os/storage.hpp"
 #include "base/text/json_members.hpp"
 #include "daemon/backend/slurm_submission.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "protocol/blob_transfer.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/observed_job_json.hpp"
+#include "worker/replica_folder.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -79,8 +82,13 @@ core::Result<bool> store_upload(const CheckSession& session, const nlohmann::ord
                                    {"lessons", files.lessons(job)}}) {
     const auto blob = std::find(blobs.begin(), blobs.end(),
                                 session.receiving + '/' + base::text_in(header, name));
-    [[maybe_unused]] const bool is_moved =
-        blob != blobs.end() && std::rename(blob->c_str(), path.c_str()) == 0;
+    if (blob == blobs.end()) continue;
+    constexpr std::size_t largest_record = std::size_t{64} << 20;
+    // Through the blob's place, since several uploads may write one family's lessons at once.
+    const auto bytes = base::read_all(base::posix_storage(), *blob, largest_record);
+    [[maybe_unused]] const bool is_moved = bytes &&
+                                           worker::write_record(*blob, checked_text(*bytes)) &&
+                                           std::rename(blob->c_str(), path.c_str()) == 0;
   }
   // What is there is from an attempt whose event was lost.
   std::error_code ignored;

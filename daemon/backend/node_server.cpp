@@ -15,6 +15,7 @@
 
 #include "base/os/posix_file.hpp"
 #include "base/text/json_record.hpp"
+#include "daemon/store/replica_seal.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/remote_user.hpp"
@@ -381,6 +382,7 @@ Result<void> NodeServer::take_results(protocol::NodeStream& stream, const std::s
     received.moves.push_back(
         {options_.receiving + '/' + std::to_string(++last_received_), place.folder});
     auto taken = protocol::receive_replica_files(stream, received.moves.back().from, place.limits);
+    if (taken) taken = seal_replica(received.moves.back().from);
     if (!taken) return taken;
   }
   if (auto moved = places_->move(received.moves); !moved) return moved;

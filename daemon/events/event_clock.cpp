@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/os/read_file.hpp"
 #include "base/text/json_record.hpp"
 #include "base/text/strict_json.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/store/log_survey.hpp"
 
 namespace nexa::daemon {
@@ -114,7 +114,7 @@ void EventClock::correct_the_past(ClockSet& fact) const {
 }
 
 EventClock::Mark EventClock::read_mark() const {
-  const auto text = base::read_file(mark_file_, 4096);
+  const auto text = read_checked_file(mark_file_, 4096);
   const auto json = text ? base::parse_strict_json(*text, mark_file_) : text.error();
   Mark mark;
   const auto fields = [&](base::JsonRecord& record) { mark_fields(record, mark); };
@@ -129,7 +129,8 @@ void EventClock::write_mark() {
   Mark mark{(origin_ + uptime).time_since_epoch(), uptime, host_.boot(), was_synchronized_};
   const std::string partial = mark_file_ + ".new";
   std::ofstream file(partial);
-  file << base::write_json([&](base::JsonRecord& json) { mark_fields(json, mark); }) << '\n';
+  file << checked_text(base::write_json([&](base::JsonRecord& json) { mark_fields(json, mark); }) +
+                       '\n');
   file.close();
   static_cast<void>(file ? std::rename(partial.c_str(), mark_file_.c_str())
                          : std::remove(partial.c_str()));

@@ -9,6 +9,7 @@
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/restore.hpp"
 #include "daemon/store/state_identity.hpp"
+#include "protocol/replica_task.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -45,11 +46,9 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
     mark_.emplace(state_, *cluster_);
     was_restored_ = daemon::was_restored(state_) || mark_->is_ahead_of(*cluster_);
   }
-  if (!store_->log().is_of_current_format()) {
-    spdlog::info("migrating the event log to the current format");
-    if (auto done = store_->migrate(); !done) return done;
-  }
-  if (options_.is_successor) {
+  const bool is_of_earlier_format = !store_->log().is_of_current_format();
+  if (is_of_earlier_format) spdlog::info("continuing the event log in the current format");
+  if (options_.is_successor || is_of_earlier_format) {
     if (auto done = store_->close_segment(); !done) return done;
   }
   has_replayed_ = store_->events_to_replay() > 0;
@@ -152,6 +151,11 @@ Result<void> EventSink::tell(const ClusterFact& fact) {
 
 /// Which job a fact is about, if any.
 void EventSink::note(const ClusterFact& fact) {
+  // A node that gets a damaged input ends in one of these ways.
+  if (const auto* const lost = std::get_if<ReplicaLost>(&fact);
+      lost != nullptr && (lost->ending == coordinator::ReplicaEnding::node_lost ||
+                          lost->how == to_text(protocol::FailedHow::unavailable)))
+    damage().suspect({StoredPart::job, lost->job});
   std::visit(
       [this](const auto& it) {
         if constexpr (requires { it.job; }) {
@@ -229,7 +233,7 @@ void EventSink::delete_what_is_purged() {
 }
 
 ReplicaFiles EventSink::files_of(const JobRecord& job, const ReplicaRecord& replica) const {
-  return {state_, {job.id, replica.replica, replica.attempt}, readers_};
+  return {state_, {job.id, replica.replica, replica.attempt}, readers_, store_->damage()};
 }
 
 void EventSink::finish_writing() {

@@ -55,6 +55,7 @@ class EventSink {
   [[nodiscard]] std::string mark_problem() const { return mark_ ? mark_->problem() : ""; }
   [[nodiscard]] const StateStore& store() const { return *store_; }
   [[nodiscard]] const HistoryFile& history() const { return store_->history(); }
+  [[nodiscard]] DamageLog& damage() const { return *store_->damage(); }
   [[nodiscard]] const StateFolder& state() const { return state_; }
   /// The directory of a replica that is open, or of a job with an open replica.
   [[nodiscard]] std::string folder_of(const JobRecord& job, const ReplicaRecord& replica) const {
@@ -62,6 +63,7 @@ class EventSink {
   }
   /// The files of any replica. They stay where they are while a copy of the result exists.
   [[nodiscard]] ReplicaFiles files_of(const JobRecord& job, const ReplicaRecord& replica) const;
+  [[nodiscard]] const std::shared_ptr<FileReaders>& readers() const { return readers_; }
   [[nodiscard]] bool has_readers(core::JobId job) const { return readers_->contains(job); }
   /// Event time, by which all timers run.
   [[nodiscard]] core::Time now() const { return clock_->now(); }

@@ -5,7 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
+#include "core/bytes/hex.hpp"
 #include "daemon/log/fact_json.hpp"
+#include "daemon/log/line_checksum.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -15,7 +18,13 @@ using Take = std::function<Result<void>(RecordedFact&& fact, int line)>;
 
 constexpr std::size_t read_at_once = std::size_t{1} << 20;
 
-/// Splits a segment into events.
+core::Error damaged_log(const LogSegment& segment, int line, std::string message) {
+  return core::make_error(core::ErrorCode::corrupt, std::move(message),
+                          "the event log is damaged: restore it from a backup",
+                          {.file = segment.path, .line = line, .column = 0});
+}
+
+/// Splits a segment into events. With an empty `take` it only verifies their checksums.
 class Lines {
  public:
   /// Begins after `from`, if that lies in the segment.
@@ -26,7 +35,7 @@ class Lines {
     facts_ = from.lines - 1;
   }
 
-  Result<void> read(base::StorageFile& file) {
+  Result<void> read(base::StorageFile& file, std::uint64_t acknowledged = 0) {
     std::vector<char> buffer(read_at_once);
     while (facts_ != segment_.last) {
       const auto count = file.read(whole_ + rest_.size(), buffer);
@@ -34,8 +43,9 @@ class Lines {
       if (*count == 0) break;
       if (auto done = add({buffer.data(), *count}); !done) return done;
     }
-    if (facts_ == segment_.last.value_or(facts_)) return {};
-    return damaged("the file ends before event " + std::to_string(*segment_.last));
+    const std::uint64_t expected = segment_.last.value_or(acknowledged);
+    if (facts_ >= expected) return {};
+    return damaged("the file ends before event " + std::to_string(expected));
   }
 
   [[nodiscard]] std::uint64_t whole_bytes() const { return whole_; }
@@ -46,9 +56,20 @@ class Lines {
   [[nodiscard]] int next_line() const { return static_cast<int>(facts_ - segment_.after + 2); }
 
   [[nodiscard]] core::Error damaged(std::string message) const {
-    return core::make_error(core::ErrorCode::corrupt, std::move(message),
-                            "the event log is damaged: restore it from a backup",
-                            {.file = segment_.path, .line = next_line(), .column = 0});
+    return damaged_log(segment_, next_line(), std::move(message));
+  }
+
+  Result<void> take_line() {
+    if (segment_.has_checksums() && take_line_checksum(rest_, facts_ + 1) != LineChecksum::right)
+      return damaged("the checksum of the event does not match");
+    if (!take_) return {};
+    auto fact = parse_fact_line(rest_, segment_.path, next_line());
+    if (!fact) return fact.error();
+    auto done = take_(std::move(*fact), next_line());
+    if (done) return done;
+    core::Error error = done.error();
+    if (error.where.file.empty() && error.where.line > 0) error.where.file = segment_.path;
+    return error;
   }
 
   Result<void> add(std::string_view piece) {
@@ -61,15 +82,10 @@ class Lines {
       }
       if (end == std::string_view::npos) break;
       piece.remove_prefix(end + 1);
-      auto fact = parse_fact_line(rest_, segment_.path, next_line());
-      if (!fact) return fact.error();
-      if (auto done = take_(std::move(*fact), next_line()); !done) {
-        core::Error error = done.error();
-        if (error.where.file.empty() && error.where.line > 0) error.where.file = segment_.path;
-        return error;
-      }
+      const std::size_t bytes = rest_.size() + 1;
+      if (auto done = take_line(); !done) return done;
       ++facts_;
-      whole_ += rest_.size() + 1;
+      whole_ += bytes;
       rest_.clear();
     }
     return {};
@@ -82,24 +98,50 @@ class Lines {
   std::uint64_t facts_;
 };
 
-/// Passes on the events after `from` that precede the open segment.
-Result<void> read_closed(base::Storage& storage, const LogSegment& open, const Take& take,
-                         LogPosition from) {
-  const auto segments = segments_since(storage, open, from.lines == 0 ? 0 : from.lines - 1);
-  if (!segments) return segments.error();
-  for (const LogSegment& segment : *segments) {
-    if (!segment.last) break;
+/// Of fewer bytes if the file is shorter.
+Result<SegmentDigest> digest_of_segment(base::StorageFile& file, std::uint64_t bytes) {
+  base::Sha256Stream stream;
+  std::vector<char> piece(read_at_once);
+  std::uint64_t offset = 0;
+  while (offset < bytes) {
+    const auto count =
+        file.read(offset, {piece.data(), std::min<std::uint64_t>(piece.size(), bytes - offset)});
+    if (!count) return count.error();
+    if (*count == 0) break;
+    stream.add({piece.data(), *count});
+    offset += *count;
+  }
+  return SegmentDigest{offset, core::to_hex(stream.finish())};
+}
+
+/// Reads all but the last of successive segments.
+Result<void> read_closed(base::Storage& storage, const std::vector<LogSegment>& segments,
+                         const Take& take, LogPosition from) {
+  for (std::size_t i = 0; i + 1 < segments.size(); ++i) {
+    const LogSegment& segment = segments[i];
     const auto file = storage.open(segment.path, base::Storage::Mode::read);
     if (!file) return file.error();
+    if (const auto& expected = segments[i + 1].previous) {
+      const auto found = digest_of_segment(**file, expected->bytes);
+      if (!found) return found.error();
+      if (*found != *expected) return damaged_log(segment, 0, "the checksum does not match");
+    }
     if (auto done = Lines(segment, take, from).read(**file); !done) return done;
   }
   return {};
 }
 
+/// Passes on the events after `from` that precede the open segment.
+Result<void> read_closed(base::Storage& storage, const LogSegment& open, const Take& take,
+                         LogPosition from) {
+  const auto segments = segments_since(storage, open, from.lines == 0 ? 0 : from.lines - 1);
+  return segments ? read_closed(storage, *segments, take, from) : segments.error();
+}
+
 }  // namespace
 
 Result<FactLog> FactLog::open(base::Storage& storage, const std::string& path, const Take& take,
-                              LogPosition from) {
+                              LogPosition from, std::uint64_t acknowledged) {
   auto file = storage.open(path, base::Storage::Mode::update);
   if (!file) return std::move(file).error();
   if (auto locked = (*file)->lock(); !locked) return locked.error();
@@ -110,7 +152,7 @@ Result<FactLog> FactLog::open(base::Storage& storage, const std::string& path, c
   FactLog log(storage, std::move(*segment), std::move(*file));
   if (auto done = read_closed(storage, log.segment_, take, from); !done) return done.error();
   Lines lines(log.segment_, take, from);
-  if (auto done = lines.read(*log.file_); !done) return done.error();
+  if (auto done = lines.read(*log.file_, acknowledged); !done) return done.error();
   log.size_ = lines.whole_bytes();
   log.facts_ = lines.facts();
   log.torn_bytes_ = lines.torn_bytes();
@@ -122,25 +164,25 @@ Result<FactLog> FactLog::open(base::Storage& storage, const std::string& path, c
   return log;
 }
 
-bool FactLog::is_of_current_format() const {
-  return segment_.version >= whole_log_version;
-}
-
-Result<void> FactLog::migrate() {
-  return is_of_current_format() ? Result<void>() : replace_file(0, segment_.header_bytes);
-}
-
 Result<void> FactLog::close_segment() {
   if (auto done = commit(); !done) return done;
-  if (facts_ > segment_.after) {
+  std::optional<SegmentDigest> previous;
+  if (facts_ == segment_.after) {
+    previous = segment_.previous;
+  } else {
+    if (!segment_.has_checksums()) {
+      auto digest = digest_of_segment(*file_, size_);
+      if (!digest) return digest.error();
+      previous = std::move(*digest);
+    }
     const std::string closed = closed_segment_path(segment_.path, facts_);
     if (auto done = storage_->link(segment_.path, closed); !done) return done;
     if (auto done = storage_->sync_folder_of(closed); !done) return done;
   }
-  return replace_file(facts_, size_);
+  return replace_file(segment_header(facts_, previous));
 }
 
-Result<void> FactLog::replace_file(std::uint64_t after, std::uint64_t kept_from) {
+Result<void> FactLog::replace_file(const std::string& header) {
   const std::string path = segment_.path;
   const std::string partial = path + ".new";
   auto next = storage_->open(partial, base::Storage::Mode::update);
@@ -148,18 +190,7 @@ Result<void> FactLog::replace_file(std::uint64_t after, std::uint64_t kept_from)
   if (auto done = (*next)->lock(); !done) return done;
   if (auto done = (*next)->truncate(0); !done) return done;
 
-  const std::string header = segment_header(after);
   if (auto done = base::write_all(**next, 0, header); !done) return done;
-  std::uint64_t written = header.size();
-  std::vector<char> piece(read_at_once);
-  for (std::uint64_t offset = kept_from; offset < size_;) {
-    const auto count = file_->read(offset, piece);
-    if (!count) return count.error();
-    if (*count == 0) return core::make_error(core::ErrorCode::corrupt, path + " was truncated");
-    if (auto done = base::write_all(**next, written, {piece.data(), *count}); !done) return done;
-    offset += *count;
-    written += *count;
-  }
   if (auto done = (*next)->sync(); !done) return done;
   auto segment = read_segment_header(**next, path);
   if (!segment) return segment.error();
@@ -168,7 +199,7 @@ Result<void> FactLog::replace_file(std::uint64_t after, std::uint64_t kept_from)
   // Either file may have the name after a crash, so neither may take further events.
   if (!done) return *(failure_ = done.error());
   file_ = std::move(*next);
-  size_ = written;
+  size_ = header.size();
   segment_ = std::move(*segment);
   return {};
 }
@@ -184,7 +215,7 @@ Result<void> FactLog::read_present(const Take& take) const {
 }
 
 void FactLog::append(const RecordedFact& fact) {
-  const std::string line = to_line(fact);
+  const std::string line = with_line_checksum(to_line(fact), facts_ + 1);
   if (line.size() > longest_event_line && !failure_) {
     failure_ = core::make_error(
         core::ErrorCode::limit_exceeded,
@@ -218,6 +249,30 @@ Result<void> read_facts(const std::string& path, const Take& take) {
   if (!segment) return segment.error();
   if (auto done = read_closed(base::posix_storage(), *segment, take, {}); !done) return done;
   return Lines(*segment, take, {}).read(**file);
+}
+
+Result<LogCoverage> verify_log(const std::string& path, std::uint64_t events) {
+  base::Storage& storage = base::posix_storage();
+  const auto file = storage.open(path, base::Storage::Mode::read);
+  if (!file) return file.error();
+  const auto open = read_segment_header(**file, path);
+  if (!open) return open.error();
+  auto segments = closed_segments(storage, *open, 0);
+  if (!segments) return segments.error();
+  segments->push_back(*open);
+  const Take none;
+  if (auto done = read_closed(storage, *segments, none, {}); !done) return done.error();
+  Lines lines(*open, none, {});
+  if (auto done = lines.read(**file, events); !done) return done.error();
+  LogCoverage coverage;
+  for (std::size_t i = 0; i < segments->size(); ++i) {
+    const LogSegment& segment = (*segments)[i];
+    const bool is_covered =
+        segment.has_checksums() || (segment.last && (*segments)[i + 1].previous);
+    (is_covered ? coverage.verified : coverage.without_checksum) +=
+        segment.last.value_or(lines.facts()) - segment.after;
+  }
+  return coverage;
 }
 
 }  // namespace nexa::daemon

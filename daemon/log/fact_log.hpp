@@ -36,17 +36,14 @@ class FactLog {
  public:
   /// Opens or makes the file, and tells `take` of each fact after `from`. An error of `take` ends
   /// it. Errors also: `conflict` where another process has it open, `corrupt`, those of the
-  /// storage.
+  /// storage. A log with fewer events than were `acknowledged` has been truncated.
   static core::Result<FactLog> open(
       base::Storage& storage, const std::string& path,
       const std::function<core::Result<void>(RecordedFact&& fact, int line)>& take,
-      LogPosition from = {});
+      LogPosition from = {}, std::uint64_t acknowledged = 0);
 
-  /// Replaces a log of an earlier format atomically by one with the same events and the current
-  /// header. Nothing may be uncommitted.
-  core::Result<void> migrate();
-  /// Commits, and continues in a new file. Whatever another process still writes into the old one
-  /// is no part of the log.
+  /// Commits, and continues in a new file of the current format. Whatever another process still
+  /// writes into the old one is no part of the log.
   core::Result<void> close_segment();
   [[nodiscard]] const LogSegment& open_segment() const { return segment_; }
 
@@ -61,15 +58,15 @@ class FactLog {
   [[nodiscard]] std::uint64_t facts() const { return facts_; }
   /// Nothing may be uncommitted.
   [[nodiscard]] LogPosition position() const { return {size_, facts_ + 1}; }
-  [[nodiscard]] bool is_of_current_format() const;
+  /// If not, `close_segment` must precede the first new event.
+  [[nodiscard]] bool is_of_current_format() const { return segment_.has_checksums(); }
   /// Bytes of a last line that broke off, which were cut.
   [[nodiscard]] std::uint64_t torn_bytes() const { return torn_bytes_; }
 
  private:
   FactLog(base::Storage& storage, LogSegment segment, std::unique_ptr<base::StorageFile> file)
       : storage_(&storage), segment_(std::move(segment)), file_(std::move(file)) {}
-  /// The new file gets a header and the bytes of the old one from `kept_from` on.
-  core::Result<void> replace_file(std::uint64_t after, std::uint64_t kept_from);
+  core::Result<void> replace_file(const std::string& header);
 
   base::Storage* storage_;
   LogSegment segment_;
@@ -86,5 +83,15 @@ class FactLog {
 core::Result<void> read_facts(
     const std::string& path,
     const std::function<core::Result<void>(RecordedFact&& fact, int line)>& take);
+
+/// How many events of the segments that are not archived were verified.
+struct LogCoverage {
+  std::uint64_t verified = 0;
+  std::uint64_t without_checksum = 0;
+};
+
+/// Verifies the checksums of a log that has at least so many events, without parsing them. Errors:
+/// `corrupt`, those of reading.
+core::Result<LogCoverage> verify_log(const std::string& path, std::uint64_t events);
 
 }  // namespace nexa::daemon

@@ -6,21 +6,28 @@
 #include "base/text/json_fields.hpp"
 #include "base/text/strict_json.hpp"
 #include "core/build_info.hpp"
+#include "daemon/log/line_checksum.hpp"
 
 namespace nexa::daemon {
 
-std::string format_header(std::string_view format, unsigned version) {
+std::string format_header(std::string_view format, unsigned version, std::string_view members) {
   const nlohmann::ordered_json header{
       {"schema", std::string(format) + '/' + std::to_string(version)},
       {"version", core::build_version()},
       {"commit", core::build_commit()}};
-  return header.dump() + '\n';
+  std::string line = header.dump() + '\n';
+  return with_line_checksum(line.insert(line.rfind('}'), members), 0);
 }
 
 core::Result<unsigned> read_format_header(std::string_view line, std::string_view format,
                                           unsigned newest, const std::string& path) {
   const core::SourcePos where{.file = path, .line = 1, .column = 1};
-  const auto json = base::parse_strict_json(line, path);
+  std::string text(line.substr(0, line.find('\n')));
+  if (take_line_checksum(text, 0) == LineChecksum::wrong) {
+    return core::make_error(core::ErrorCode::corrupt, "the checksum of the header does not match",
+                            {}, where);
+  }
+  const auto json = base::parse_strict_json(text, path);
   const nlohmann::ordered_json header =
       json && json->is_object() ? *json : nlohmann::ordered_json::object();
   base::JsonFields fields(header, path, "");

@@ -9,10 +9,11 @@
 namespace nexa::daemon {
 
 /// The first line of a file of the state directory, with its line break. It names the format and
-/// the build that wrote it: `{"schema":"nexa.facts/2","version":"0.1.0","commit":"…"}`.
-std::string format_header(std::string_view format, unsigned version);
+/// the build that wrote it: `{"schema":"nexa.facts/2","version":"0.1.0","commit":"…"}`. The
+/// `members`, each after a comma, and a checksum follow.
+std::string format_header(std::string_view format, unsigned version, std::string_view members = {});
 
-/// The version in such a line. Errors: `corrupt` if it is not a header of this format;
+/// The version in such a line. Errors: `corrupt` if it is damaged or not a header of this format;
 /// `unsupported`, with the build that wrote it, for a version above `newest`.
 core::Result<unsigned> read_format_header(std::string_view line, std::string_view format,
                                           unsigned newest, const std::string& path);

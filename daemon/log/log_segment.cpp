@@ -9,6 +9,7 @@
 #include "base/text/json_members.hpp"
 #include "base/text/strict_json.hpp"
 #include "daemon/log/format_header.hpp"
+#include "daemon/log/line_checksum.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -16,15 +17,16 @@ namespace {
 using core::Result;
 
 constexpr std::string_view log_format = "nexa.facts";
-/// Version 3 is version 2 with `after` in its header.
-constexpr unsigned segment_version = 3;
 
 }  // namespace
 
-std::string segment_header(std::uint64_t after) {
-  if (after == 0) return format_header(log_format, whole_log_version);
-  std::string header = format_header(log_format, segment_version);
-  return header.insert(header.rfind('}'), ",\"after\":" + std::to_string(after));
+std::string segment_header(std::uint64_t after, const std::optional<SegmentDigest>& previous) {
+  std::string members = ",\"after\":" + std::to_string(after);
+  if (previous) {
+    members += ",\"previous_bytes\":" + std::to_string(previous->bytes) +
+               ",\"previous_sha256\":\"" + previous->sha256 + '"';
+  }
+  return format_header(log_format, current_log_version, members);
 }
 
 Result<LogSegment> read_segment_header(base::StorageFile& file, const std::string& path) {
@@ -37,20 +39,26 @@ Result<LogSegment> read_segment_header(base::StorageFile& file, const std::strin
     if (*count == 0) break;
     size += *count;
   }
-  LogSegment segment{.path = path, .last = {}, .version = whole_log_version};
+  LogSegment segment{.path = path, .last = {}, .version = current_log_version};
   const std::size_t end = text.find('\n');
   if (end == std::string::npos && size < longest_header) return segment;
   text.resize(std::min(end, size));
-  const auto version = read_format_header(text, log_format, segment_version, path);
+  const auto version = read_format_header(text, log_format, current_log_version, path);
   if (!version) return version.error();
   segment.version = *version;
   segment.header_bytes = text.size() + 1;
-  if (*version < segment_version) return segment;
-  const auto after = base::number_in(*base::parse_strict_json(text, path), "after").value_or(0);
+  const auto header = base::parse_strict_json(text, path);
+  const auto after = base::number_in(*header, "after").value_or(0);
   segment.after = static_cast<std::uint64_t>(after);
-  if (after > 0) return segment;
-  return core::make_error(core::ErrorCode::corrupt, "the header lacks a positive number 'after'",
-                          {}, {.file = path, .line = 1, .column = 1});
+  if (const auto bytes = base::number_in(*header, "previous_bytes"))
+    segment.previous = {static_cast<std::uint64_t>(*bytes),
+                        base::text_in(*header, "previous_sha256")};
+  const bool is_sound = segment.has_checksums() ? take_line_checksum(text, 0) == LineChecksum::right
+                        : *version == 3         ? after > 0
+                                                : after == 0;
+  if (is_sound) return segment;
+  return core::make_error(core::ErrorCode::corrupt, "the header is damaged", {},
+                          {.file = path, .line = 1, .column = 1});
 }
 
 std::string closed_segment_path(const std::string& path, std::uint64_t last) {

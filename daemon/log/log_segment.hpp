@@ -10,23 +10,32 @@
 
 namespace nexa::daemon {
 
-/// One file of an event log. A log is one file until it is archived or a standby takes over. Each
-/// later file names in its header how many events precede it.
+/// Version 2 names its rule sets, 3 has `after` in its header, and 4 a checksum in each line.
+inline constexpr unsigned current_log_version = 4;
+
+/// Of the first bytes of a file.
+struct SegmentDigest {
+  std::uint64_t bytes = 0;
+  std::string sha256;
+  friend bool operator==(const SegmentDigest&, const SegmentDigest&) = default;
+};
+
+/// One file of an event log. A log is one file until it is archived, a standby takes over, or its
+/// format changes. Each file names in its header how many events precede it.
 struct LogSegment {
   std::string path;
   std::uint64_t after = 0;  ///< events in earlier segments
   /// Of a closed segment. Later lines were never acknowledged, and are ignored.
   std::optional<std::uint64_t> last;
   unsigned version = 0;
-  std::uint64_t header_bytes = 0;  ///< zero: the file has no complete line
+  std::uint64_t header_bytes = 0;           ///< zero: the file has no complete line
+  std::optional<SegmentDigest> previous{};  ///< of the segment before, if that has no checksums
+
+  [[nodiscard]] bool has_checksums() const { return version >= current_log_version; }
 };
 
-/// The version of a log that begins with its first event. It names its rule sets, and has the
-/// events `compacted` and `job_purged`.
-inline constexpr unsigned whole_log_version = 2;
-
 /// The first line of a segment that follows so many events.
-std::string segment_header(std::uint64_t after);
+std::string segment_header(std::uint64_t after, const std::optional<SegmentDigest>& previous = {});
 
 /// Errors: `corrupt`, `unsupported`, `io`.
 core::Result<LogSegment> read_segment_header(base::StorageFile& file, const std::string& path);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/crypto/sha256.hpp"
+#include "daemon/store/replica_seal.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/signed_log.hpp"
 
@@ -51,6 +52,7 @@ void AgentUploads::unpack(Upload upload, std::function<void(const core::Result<v
       [this, result, upload = std::move(upload)] {
         const std::string unpacked = upload.file + ".d";
         *result = unpack_upload(upload, unpacked);
+        if (*result) *result = seal_replica(unpacked);
         if (*result) *result = places_->move({{unpacked, upload.folder}});
         std::error_code ignored;
         std::filesystem::remove_all(unpacked, ignored);

@@ -6,10 +6,10 @@
 #include <system_error>
 #include <vector>
 
-#include "base/os/read_file.hpp"
 #include "base/text/hex.hpp"
 #include "base/text/values.hpp"
 #include "core/bytes/sha256_port.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "isolation/observe/blob_directory.hpp"
 
 namespace nexa::daemon {
@@ -49,7 +49,7 @@ std::string CheckFiles::tie_break_lessons(const std::string& user, std::uint64_t
 
 std::string CheckFiles::provide_lessons(const protocol::ObservedJob& job) const {
   constexpr std::size_t largest = std::size_t{4} << 20;
-  const auto text = base::read_file(lessons(job), largest);
+  const auto text = read_checked_file(lessons(job), largest);
   return text ? isolation::observe::BlobDirectory(blobs(job, 0))
                     .add_text(*text)
                     .value_or(std::string())

@@ -10,6 +10,7 @@
 #include "base/os/compression.hpp"
 #include "daemon/log/format_header.hpp"
 #include "daemon/state/stored_fields.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/store/needed_files.hpp"
 
 namespace nexa::daemon {
@@ -81,14 +82,22 @@ Result<std::unique_ptr<HistoryFile>> HistoryFile::open(const std::string& path, 
 
 void HistoryFile::give_up(core::JobId job) const {
   const auto found = read(job);
+  give_up(found ? damage_in(keys_.path(), "job " + std::to_string(job.value) + " is incomplete")
+                : found.error());
+}
+
+void HistoryFile::give_up(const core::Error& error) const {
   // An error of the disk may pass, and a rebuild needs the whole event log.
-  const bool is_damaged = found || found.error().code == core::ErrorCode::corrupt;
-  if (is_damaged && !read_only_) std::ofstream(damage_mark_of(keys_.path())) << job.value << '\n';
-  spdlog::critical("{}: cannot read job {}, whose verdict or credits can still change; {}",
-                   keys_.path(), job.value,
+  const bool is_damaged = error.code == core::ErrorCode::corrupt;
+  if (is_damaged) set_damage_mark();
+  spdlog::critical("{} is damaged or unreadable: {}; {}", keys_.path(), error.message,
                    is_damaged ? "the next start of nexad rebuilds this file from the event log"
-                              : found.error().message);
+                              : "nexad cannot decide without that record");
   ::_exit(1);
+}
+
+void HistoryFile::set_damage_mark() const {
+  if (!read_only_) std::ofstream(damage_mark_of(keys_.path())) << '\n';
 }
 
 void HistoryFile::clear_damage_mark() const {
@@ -161,7 +170,7 @@ Result<std::optional<FinalJob>> HistoryFile::read(core::JobId job) const {
 std::optional<FinalJob> HistoryFile::get(core::JobId job) const {
   auto found = read(job);
   if (found) return std::move(*found);
-  spdlog::error("{}: {}; run 'nexad --check'", keys_.path(), found.error().message);
+  on_error_(found.error());
   return std::nullopt;
 }
 
@@ -169,7 +178,7 @@ std::vector<std::string> HistoryFile::keys_below(const std::string& prefix,
                                                  std::uint32_t most) const {
   auto rests = keys_.below(prefix, most);
   if (rests) return std::move(*rests);
-  spdlog::error("{}: {}; run 'nexad --check'", keys_.path(), rests.error().message);
+  on_error_(rests.error());
   return {};
 }
 
@@ -216,7 +225,7 @@ std::vector<CheckRecord> HistoryFile::checks_with(const std::vector<std::string>
   for (const std::string& id : ids) {
     auto check = record_at<CheckRecord>("check/" + id);
     if (check && *check) checks.push_back(std::move(**check));
-    if (!check) spdlog::error("{}: {}; run 'nexad --check'", keys_.path(), check.error().message);
+    if (!check) on_error_(check.error());
   }
   return checks;
 }
@@ -240,6 +249,7 @@ std::map<core::JobId, core::Time> HistoryFile::replaced_jobs(const std::string& 
 
 bool HistoryFile::has_input(const std::string& user, const core::Digest& digest) const {
   const auto value = keys_.get(key_of_input(user, digest));
+  if (!value) on_error_(value.error());
   return value && value->bytes;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,12 +24,12 @@ class HistoryFile final : public JobHistory {
   /// Ignores what the file holds, which the first commit deletes.
   static std::unique_ptr<HistoryFile> start_again(const std::string& path, bool read_only);
 
+  /// Receives the error of each read that cannot return one, and that therefore finds nothing.
+  void on_error(std::function<void(const core::Error&)> handler) { on_error_ = std::move(handler); }
+
   void put(const FinalJob& job) override;
-  /// Logs a record that cannot be read.
   [[nodiscard]] std::optional<FinalJob> get(core::JobId job) const override;
   void erase(core::JobId job) override;
-  /// Marks the file as damaged, so that the next start builds it again, and exits. The event was
-  /// not logged or not acknowledged yet.
   [[noreturn]] void give_up(core::JobId job) const override;
   [[nodiscard]] bool needs_input(const core::Digest& digest) const override;
   [[nodiscard]] bool needs_outputs_of(core::JobId job) const override;
@@ -46,6 +47,11 @@ class HistoryFile final : public JobHistory {
 
   [[nodiscard]] HistoryKeys& keys() { return keys_; }
   [[nodiscard]] std::uint64_t events() const { return keys_.events(); }
+  /// Makes the next start rebuild the file, if it is damaged, and exits. The current event was not
+  /// logged or not acknowledged yet.
+  [[noreturn]] void give_up(const core::Error& error) const;
+  /// Makes the next start rebuild the file.
+  void set_damage_mark() const;
   /// After a snapshot of the rebuilt state.
   void clear_damage_mark() const;
 
@@ -54,7 +60,7 @@ class HistoryFile final : public JobHistory {
       : keys_(std::move(path), read_only), read_only_(read_only) {}
   template <class Record>
   [[nodiscard]] core::Result<std::optional<Record>> record_at(const std::string& key) const;
-  /// What follows `prefix` in the first keys that start with it. Logs an error.
+  /// What follows `prefix` in the first keys that start with it.
   [[nodiscard]] std::vector<std::string> keys_below(const std::string& prefix,
                                                     std::uint32_t most = UINT32_MAX) const;
   [[nodiscard]] bool may_have_keys_below(const std::string& prefix) const;
@@ -62,6 +68,7 @@ class HistoryFile final : public JobHistory {
 
   HistoryKeys keys_;
   bool read_only_;
+  std::function<void(const core::Error&)> on_error_ = [](const core::Error& /*error*/) {};
 };
 
 }  // namespace nexa::daemon

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -17,12 +18,30 @@
 #include "base/os/storage.hpp"
 #include "core/storage/stored_fields.hpp"
 #include "daemon/log/format_header.hpp"
+#include "daemon/store/checked_file.hpp"
+
+namespace nexa::daemon {
+
+/// The content of a frame. A pack without replicas has one frame, whose replica has no name.
+struct PackFrame {
+  core::Time written{};
+  std::uint32_t count = 0;  ///< of the pack's replicas, including lost ones
+  PackedReplica replica;
+};
+
+struct PackOfVersion1 {
+  core::Time written{};
+  std::vector<PackedReplica> replicas;
+};
+
+}  // namespace nexa::daemon
 
 namespace nexa::core {
 
 NEXA_STORED(daemon::PackedFile, name, kind, mode, bytes);
 NEXA_STORED(daemon::PackedReplica, name, output_bytes, log_bytes, files);
-NEXA_STORED(daemon::JobPack, written, replicas);
+NEXA_STORED(daemon::PackFrame, written, count, replica);
+NEXA_STORED(daemon::PackOfVersion1, written, replicas);
 
 }  // namespace nexa::core
 
@@ -32,7 +51,7 @@ namespace {
 using core::Result;
 
 constexpr std::string_view pack_format = "nexa.job-pack";
-constexpr unsigned pack_version = 1;
+constexpr unsigned pack_version = 2;
 constexpr std::uint32_t permission_bits = 0777;
 
 bool is_plain_name(std::string_view name) {
@@ -75,6 +94,27 @@ bool create_packed_file(const PackedFile& file, const std::string& path, bool is
          (!is_durable || ::fsync(made.get()) == 0);
 }
 
+/// Nothing if no frame can be read.
+std::optional<JobPack> read_pack_frames(std::string_view bytes) {
+  std::optional<JobPack> pack;
+  std::uint32_t count = 0;
+  for (std::string_view frame; !(frame = base::find_frame(bytes)).empty();) {
+    const auto content = base::decompress(frame, 4 * most_pack_bytes);
+    PackFrame read;
+    const bool is_sound = content && core::Serializer::read(*content, read);
+    // Damage may have changed the length of a frame.
+    bytes.remove_prefix(static_cast<std::size_t>(frame.data() - bytes.data()) +
+                        (is_sound ? frame.size() : 1));
+    if (!is_sound) continue;
+    if (!pack) pack = JobPack{.written = read.written, .replicas = {}};
+    count = read.count;
+    if (is_plain_name(read.replica.name)) pack->replicas.push_back(std::move(read.replica));
+  }
+  if (pack && count > pack->replicas.size())
+    pack->lost = count - static_cast<std::uint32_t>(pack->replicas.size());
+  return pack;
+}
+
 }  // namespace
 
 bool is_output_file(std::string_view name) {
@@ -115,12 +155,20 @@ Result<std::vector<PackedFile>> PackedReplica::unpack() const {
 Result<JobPack> JobPack::parse(std::string_view bytes, const std::string& path) {
   const std::string_view header = bytes.substr(0, std::min<std::size_t>(bytes.find('\n'), 4096));
   const auto version = read_format_header(header, pack_format, pack_version, path);
-  if (!version) return version.error();
-  JobPack pack;
+  if (!version && version.error().code != core::ErrorCode::corrupt) return version.error();
+  if (!version || *version > 1) {
+    auto found = read_pack_frames(bytes);
+    if (!found) return damage_in(path, "the packed files are damaged");
+    found->has_damaged_header = !version;
+    return std::move(*found);
+  }
+  PackOfVersion1 pack;
   auto done = core::Serializer::read(bytes.substr(std::min(header.size() + 1, bytes.size())), pack);
   if (done && !std::ranges::all_of(pack.replicas, is_plain_name, &PackedReplica::name))
     done = core::make_error(core::ErrorCode::corrupt, "a packed replica has an invalid name");
-  if (done) return pack;
+  if (done)
+    return JobPack{
+        .written = pack.written, .replicas = std::move(pack.replicas), .is_of_version_1 = true};
   return core::make_error(core::ErrorCode::corrupt, done.error().message, {},
                           {.file = path, .line = 0, .column = 0});
 }
@@ -138,9 +186,11 @@ Result<void> JobPack::write(const std::string& path) const {
     if (made) made = base::posix_storage().sync_folder_of(shard);
     if (!made) return made;
   }
-  return base::replace_file(
-      base::posix_storage(), path,
-      format_header(pack_format, pack_version) + core::Serializer::write(*this));
+  std::string bytes = format_header(pack_format, pack_version);
+  const std::uint32_t count = lost + static_cast<std::uint32_t>(replicas.size());
+  for (const PackedReplica& replica : replicas.empty() ? std::vector<PackedReplica>(1) : replicas)
+    bytes += base::compress(core::Serializer::write(PackFrame{written, count, replica}));
+  return base::replace_file(base::posix_storage(), path, bytes);
 }
 
 const PackedReplica* JobPack::find(std::string_view name) const {

@@ -9,8 +9,8 @@
 #include "core/time.hpp"
 
 // The directories of a finished job's replicas in one file: a header of the format `nexa.job-pack`,
-// and a `JobPack` as `core::Serializer` writes it. Each replica is compressed by itself, so that
-// damage to one leaves the others.
+// and a zstd frame for each replica. A frame has a checksum and needs no other byte of the file, so
+// damage loses at most the replica that it hits.
 
 namespace nexa::daemon {
 
@@ -41,8 +41,12 @@ struct PackedReplica {
 struct JobPack {
   core::Time written{};  ///< the event time of the job's verdict
   std::vector<PackedReplica> replicas;
+  std::uint32_t lost = 0;  ///< replicas that cannot be read
+  bool has_damaged_header = false;
+  bool is_of_version_1 = false;  ///< which has no checksum for the names of its replicas
 
-  /// Errors: `corrupt`; `unsupported` for a newer format. `path` is for messages.
+  /// Errors: `corrupt` if nothing can be read; `unsupported` for a newer format. `path` is for
+  /// messages.
   static core::Result<JobPack> parse(std::string_view bytes, const std::string& path);
   /// Errors also: `not_found`, `io`.
   static core::Result<JobPack> read(const std::string& path);

@@ -8,8 +8,11 @@
 #include <map>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "core/bytes/hex.hpp"
 #include "journal/ledger_line.hpp"
 #include "ledger/contracts/money_id.hpp"
+#include "ledger/proofs/merkle.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -68,6 +71,7 @@ Result<ListTables::Rows> ListTables::run(const std::string& sql,
   if (!database_) return core::make_error(core::ErrorCode::io, "the database is not connected");
   auto rows = database_->run(sql, parameters);
   if (!rows) database_.reset();
+  if (!rows && rows.error().code == core::ErrorCode::corrupt) is_damaged_ = true;
   return rows;
 }
 
@@ -161,12 +165,19 @@ Result<ListTables::Contents> ListTables::connect(const Expected& expected) {
   return Contents{};
 }
 
-Result<ListTables::Contents> ListTables::open(const Expected& expected) {
-  auto contents = connect(expected);
-  if (contents || contents.error().code != core::ErrorCode::corrupt) return contents;
+void ListTables::delete_own_file() {
   database_.reset();
+  is_damaged_ = false;
+  if (base::is_postgresql_uri(source_.database)) return;
   for (const char* const suffix : {"", "-wal", "-shm"})
     ::unlink((source_.database + suffix).c_str());
+}
+
+Result<ListTables::Contents> ListTables::open(const Expected& expected) {
+  if (is_damaged_ || expected.rebuild) delete_own_file();
+  auto contents = connect(expected);
+  if (contents || contents.error().code != core::ErrorCode::corrupt) return contents;
+  delete_own_file();
   return connect(expected);
 }
 
@@ -206,33 +217,40 @@ Result<void> ListTables::follow_opening(const journal::LedgerOpening& opening) {
   });
 }
 
-Result<void> ListTables::add_entries(std::uint64_t entries) {
+Result<void> ListTables::add_entries(const journal::LedgerEnd& end) {
   std::ifstream file(source_.ledger);
   const auto opening = opening_in(file, source_.ledger);
   if (auto done = opening ? follow_opening(*opening) : opening.error(); !done) {
     database_.reset();
     return done;
   }
-  if (entries_ >= entries) return {};
+  if (entries_ >= end.entries) return {};
   file.seekg(static_cast<std::streamoff>(opening->place_of(ledger_bytes_)));
-  const std::uint64_t end = std::min(entries, entries_ + entries_per_transaction);
+  const auto damaged = [this] {
+    database_.reset();
+    return core::make_error(core::ErrorCode::corrupt,
+                            "the ledger is damaged at or before entry " + std::to_string(entries_),
+                            {}, {.file = source_.ledger, .line = 0, .column = 0});
+  };
+  // A line counts once the next one, or `end`, has confirmed its hash.
+  const std::uint64_t last = std::min(end.entries, entries_ + entries_per_transaction);
+  std::optional<core::Digest> head;
   journal::LedgerLine parsed;
-  for (std::string line; entries_ < end; ++entries_) {
+  for (std::string line; entries_ < end.entries; ++entries_) {
     if (!std::getline(file, line) || !journal::parse_ledger_line(line, parsed) ||
-        parsed.seq != entries_) {
-      database_.reset();
-      return core::make_error(
-          core::ErrorCode::io,
-          "cannot read line " + std::to_string(entries_ + 1) + " of the ledger");
-    }
+        parsed.seq != entries_ || (head && parsed.prev != core::to_hex(*head)))
+      return damaged();
+    if (entries_ == last) break;
     if (auto done = add_entry(line, parsed); !done) return done;
+    head = ledger::leaf_hash(base::sha256_of_parts, line);
     ledger_bytes_ += line.size() + 1;
   }
+  if (entries_ == end.entries && head != end.head) return damaged();
   return set("ledger_bytes", std::to_string(ledger_bytes_));
 }
 
 Result<void> ListTables::add(const std::vector<ListedJob>& jobs,
-                             std::optional<std::uint64_t> purges, std::uint64_t entries) {
+                             std::optional<std::uint64_t> purges, const journal::LedgerEnd& end) {
   if (const auto begun = run("BEGIN"); !begun) return begun.error();
   for (const ListedJob& job : jobs) {
     const auto done =
@@ -243,7 +261,7 @@ Result<void> ListTables::add(const std::vector<ListedJob>& jobs,
   }
   if (auto done = purges ? set("purges", std::to_string(*purges)) : Result<void>(); !done)
     return done;
-  if (auto done = add_entries(entries); !done) return done;
+  if (auto done = add_entries(end); !done) return done;
   const auto done = run("COMMIT");
   return done ? Result<void>() : done.error();
 }

@@ -9,6 +9,7 @@
 
 #include "base/sql/database.hpp"
 #include "core/result.hpp"
+#include "journal/ledger_end.hpp"
 #include "journal/ledger_line.hpp"
 #include "journal/ledger_opening.hpp"
 #include "journal/ledger_statement.hpp"
@@ -60,9 +61,9 @@ class ListTables {
   /// Errors: `conflict` for tables of another cluster; those of the database. After any error the
   /// tables are closed, and a transaction is rolled back.
   core::Result<Contents> open(const Expected& expected);
-  /// Writes the jobs, and a batch of the ledger's first `entries` lines, in one transaction.
+  /// Writes the jobs, and a batch of the ledger's lines before `end`, in one transaction.
   core::Result<void> add(const std::vector<ListedJob>& jobs, std::optional<std::uint64_t> purges,
-                         std::uint64_t entries);
+                         const journal::LedgerEnd& end);
   /// Deletes the rows in `JobIds::gaps`.
   core::Result<void> drop_jobs(const std::map<std::uint32_t, std::uint32_t>& gaps);
   /// Stored jobs only, with `id` and `json`.
@@ -74,16 +75,18 @@ class ListTables {
   using Rows = std::vector<base::Database::Row>;
   core::Result<Rows> run(const std::string& sql, const base::Database::Row& parameters = {});
   core::Result<Contents> connect(const Expected& expected);
+  void delete_own_file();
   core::Result<void> create();
   core::Result<void> set(const char* key, const std::string& value);
   core::Result<bool> continues_ledger();
-  core::Result<void> add_entries(std::uint64_t entries);
+  core::Result<void> add_entries(const journal::LedgerEnd& end);
   core::Result<void> add_entry(const std::string& line, const journal::LedgerLine& parsed);
   /// Keeps only those archived entries that the opening has.
   core::Result<void> follow_opening(const journal::LedgerOpening& opening);
 
   Source source_;
   std::unique_ptr<base::Database> database_;
+  bool is_damaged_ = false;  ///< the file, which the next `open` deletes
   std::uint64_t entries_ = 0;
   std::uint64_t ledger_bytes_ = 0;  ///< in the whole ledger
   std::uint64_t archived_ = 0;      ///< entries

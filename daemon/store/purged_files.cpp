@@ -44,13 +44,10 @@ Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
   const std::size_t before = bundle.size();
   for (const ReplicaRecord& replica : job.replicas) {
     const ReplicaFiles files(state, {job.id, replica.replica, replica.attempt});
-    const std::string file =
-        state.replica(job.id, replica.replica, replica.attempt) + "/reveal.json";
-    const auto text = files.is_packed()
-                          ? files.read("reveal.json", 2 * verify::most_envelope_bytes).value_or("")
-                          : base::read_file(file, 2 * verify::most_envelope_bytes);
+    const auto text = files.read("reveal.json", 2 * verify::most_envelope_bytes);
     if (!text && text.error().code == core::ErrorCode::io) return text.error();
-    const auto reveal = text ? protocol::parse_replica_reveal(*text, file) : text.error();
+    const auto reveal =
+        text ? protocol::parse_replica_reveal(text->value_or(""), "reveal.json") : text.error();
     if (!reveal || bundle.find(reveal->envelope) != std::string::npos) continue;
     bundle += reveal->envelope;
     if (!bundle.ends_with('\n')) bundle += '\n';

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
@@ -12,8 +13,8 @@
 #include <system_error>
 #include <utility>
 
-#include "base/os/read_file.hpp"
 #include "base/os/storage.hpp"
+#include "daemon/store/checked_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -66,8 +67,11 @@ void FileReaders::remove(core::JobId job) {
 }
 
 ReplicaFiles::ReplicaFiles(const StateFolder& state, const core::ReplicaAttempt& key,
-                           const std::shared_ptr<FileReaders>& readers)
-    : directory_(state.replica(key.job, key.replica, key.attempt)),
+                           const std::shared_ptr<FileReaders>& readers,
+                           std::shared_ptr<DamageLog> damage)
+    : key_(key),
+      damage_(std::move(damage)),
+      directory_(state.replica(key.job, key.replica, key.attempt)),
       pack_(state.pack(key.job)),
       scratch_(state.scratch()) {
   if (!readers) return;
@@ -79,14 +83,27 @@ bool ReplicaFiles::is_packed() const {
   return ::access(directory_.c_str(), F_OK) != 0 && ::access(pack_.c_str(), F_OK) == 0;
 }
 
-Result<std::vector<PackedFile>> ReplicaFiles::packed_files() const {
-  const auto pack = JobPack::read(pack_);
-  if (!pack) return pack.error();
-  const PackedReplica* const replica = pack->find(name_of_directory(directory_));
-  return replica == nullptr ? std::vector<PackedFile>() : replica->unpack();
+core::Error ReplicaFiles::damaged(const std::string& what) const {
+  if (damage_) damage_->suspect({StoredPart::job, key_.job});
+  return core::make_error(
+      core::ErrorCode::corrupt,
+      fmt::format("the stored copy of {} of replica {} of job {} is damaged", what,
+                  key_.replica.value, key_.job.value),
+      "use another replica, or ask the administrator to restore it from a backup");
 }
 
-Result<base::FileDescriptor> ReplicaFiles::open(const std::string& name) const {
+Result<std::vector<PackedFile>> ReplicaFiles::packed_files() const {
+  const auto pack = JobPack::read(pack_);
+  if (!pack && pack.error().code != core::ErrorCode::corrupt) return pack.error();
+  const PackedReplica* const replica = pack ? pack->find(name_of_directory(directory_)) : nullptr;
+  if (replica == nullptr && pack && pack->lost == 0) return std::vector<PackedFile>();
+  if (replica == nullptr) return damaged("the files");
+  auto files = replica->unpack();
+  if (!files) return damaged("the files");
+  return files;
+}
+
+Result<base::FileDescriptor> ReplicaFiles::open_unverified(const std::string& name) const {
   if (!is_packed()) return open_below(directory_, name);
   const auto files = packed_files();
   if (!files) return files.error();
@@ -100,15 +117,40 @@ Result<base::FileDescriptor> ReplicaFiles::open(const std::string& name) const {
   return base::system_error("unpack", name, errno);
 }
 
-std::optional<std::string> ReplicaFiles::read(const std::string& name, std::size_t most) const {
-  if (!is_packed()) {
-    auto text = base::read_file(directory_ + '/' + name, most);
-    return text ? std::optional(std::move(*text)) : std::nullopt;
-  }
-  for (PackedFile& file : packed_files().value_or(std::vector<PackedFile>())) {
-    if (file.name == name && file.bytes.size() <= most) return std::move(file.bytes);
-  }
-  return std::nullopt;
+Result<ReplicaSeal> ReplicaFiles::seal() const {
+  const auto text = read(seal_file, 4096);
+  if (!text) return text.error();
+  if (!*text) return ReplicaSeal();
+  const auto bytes = parse_checked_text(**text, seal_file);
+  auto parsed = bytes ? parse_seal(*bytes, seal_file) : bytes.error();
+  if (!parsed) return damaged("the checksums");
+  return parsed;
+}
+
+Result<base::FileDescriptor> ReplicaFiles::open(const std::string& name) const {
+  auto file = open_unverified(name);
+  if (!file || !std::ranges::contains(sealed_files, std::string_view(name))) return file;
+  const auto digests = seal();
+  if (!digests) return digests.error();
+  const auto expected = digests->find(name);
+  if (expected == digests->end() ||
+      (file->is_open() && digest_of_open_file(*file).value_or({}) == expected->second))
+    return file;
+  return damaged('\'' + name + '\'');
+}
+
+Result<std::optional<std::string>> ReplicaFiles::read(const std::string& name,
+                                                      std::size_t most) const {
+  const auto file = open(name);
+  if (!file) return file.error();
+  std::optional<std::string> text;
+  struct stat status {};
+  if (!file->is_open() || ::fstat(file->get(), &status) != 0) return text;
+  if (std::cmp_greater(status.st_size, most))
+    return core::make_error(core::ErrorCode::limit_exceeded, '\'' + name + "' is too large");
+  text.emplace(static_cast<std::size_t>(status.st_size), '\0');
+  if (::pread(file->get(), text->data(), text->size(), 0) == status.st_size) return text;
+  return base::system_error("read", name, errno);
 }
 
 std::optional<PackedFile::Kind> ReplicaFiles::kind_of(const std::string& name) const {
@@ -183,7 +225,7 @@ Result<void> pack_job(const StateFolder& state, core::JobId job, core::Time deci
 Result<void> purge_pack(const StateFolder& state, core::JobId job, bool outputs, bool logs) {
   auto pack = JobPack::read(state.pack(job));
   if (!pack) return pack.error().code == core::ErrorCode::not_found ? Result<void>() : pack.error();
-  bool has_changed = false;
+  bool has_changed = pack->lost > 0;  // the unreadable bytes may hold what is purged
   for (PackedReplica& replica : pack->replicas) {
     auto files = replica.unpack();
     if (!files) return files.error();

@@ -11,7 +11,9 @@
 #include "base/os/posix_file.hpp"
 #include "core/ids.hpp"
 #include "core/model/replica_attempt.hpp"
+#include "daemon/store/damage_log.hpp"
 #include "daemon/store/job_pack.hpp"
+#include "daemon/store/replica_seal.hpp"
 #include "daemon/store/state_folder.hpp"
 
 namespace nexa::daemon {
@@ -37,15 +39,24 @@ struct HeldDirectory {
 
 /// The stored files of a replica: its directory if there is one, or else its part of the job's
 /// pack. Any thread may use it. Names count from that directory, and lead through no link.
+///
+/// A read gives the file as it was stored, nothing if there never was one, or the error `corrupt`.
+/// Only outputs are verified by `StoredResult`, which knows their digests.
 class ReplicaFiles {
  public:
   ReplicaFiles(const StateFolder& state, const core::ReplicaAttempt& key,
-               const std::shared_ptr<FileReaders>& readers = {});
+               const std::shared_ptr<FileReaders>& readers = {},
+               std::shared_ptr<DamageLog> damage = {});
 
-  /// Not open if there is no such file. Errors: those of a damaged pack.
+  /// Not open if there is no such file. It must not have been purged. Errors: `corrupt`, `io`.
   [[nodiscard]] core::Result<base::FileDescriptor> open(const std::string& name) const;
-  /// Nothing if it is missing, too long or damaged.
-  [[nodiscard]] std::optional<std::string> read(const std::string& name, std::size_t most) const;
+  /// Errors also: `limit_exceeded`.
+  [[nodiscard]] core::Result<std::optional<std::string>> read(const std::string& name,
+                                                              std::size_t most) const;
+  /// Errors: `corrupt`, `io`.
+  [[nodiscard]] core::Result<ReplicaSeal> seal() const;
+  /// Has the job's files scrubbed, and returns the error for the one who asked for them.
+  [[nodiscard]] core::Error damaged(const std::string& what) const;
   [[nodiscard]] std::optional<PackedFile::Kind> kind_of(const std::string& name) const;
   /// The replica's directory, which may be missing. A packed one is unpacked below `scratch`;
   /// empty: in the state directory. Errors: `corrupt`, `io`.
@@ -57,11 +68,14 @@ class ReplicaFiles {
   [[nodiscard]] bool is_packed() const;
 
  private:
-  /// Empty if the pack lacks the replica.
+  [[nodiscard]] core::Result<base::FileDescriptor> open_unverified(const std::string& name) const;
+  /// Empty if the pack never had the replica.
   [[nodiscard]] core::Result<std::vector<PackedFile>> packed_files() const;
   [[nodiscard]] core::Result<HeldDirectory> unpack(const std::string& scratch,
                                                    bool is_durable) const;
 
+  core::ReplicaAttempt key_;
+  std::shared_ptr<DamageLog> damage_;
   std::string directory_;
   std::string pack_;
   std::string scratch_;

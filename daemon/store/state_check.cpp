@@ -3,45 +3,34 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "base/crypto/key_file.hpp"
 #include "base/os/read_only_storage.hpp"
-#include "base/tree/output_tree.hpp"
+#include "base/text/words.hpp"
+#include "daemon/store/checked_file.hpp"
+#include "daemon/store/job_files_check.hpp"
 #include "daemon/store/purged_files.hpp"
-#include "daemon/store/replica_files.hpp"
 #include "daemon/store/restore.hpp"
 #include "daemon/store/state_store.hpp"
-#include "formats/job/output_patterns.hpp"
+#include "daemon/store/stored_parts.hpp"
 
 namespace nexa::daemon {
 namespace {
 
 using core::Result;
 
-core::Error damage_in(const std::string& file, std::string message, std::string hint) {
-  return core::make_error(core::ErrorCode::corrupt, std::move(message), std::move(hint),
-                          {.file = file, .line = 0, .column = 0});
-}
-
 /// Gives an error of the stored files the remedy for the file that it names.
 core::Error with_remedy(core::Error error, const StateFolder& state) {
   if (error.code != core::ErrorCode::corrupt) return error;
   const std::string& file = error.where.file;
-  if (file == state.facts()) {
-    error.hint = "restore facts.jsonl from a backup: it cannot be rebuilt from other files";
-  } else if (file == state.ledger()) {
-    error.hint =
-        "stop nexad and move ledger.jsonl away; the next start rebuilds it from the event log, "
-        "which must include any archived segments";
-  } else if (file == state.snapshot() || file == state.history()) {
-    error.hint =
-        "stop nexad and delete the snapshot; the next start rebuilds it and history.db from the "
-        "event log";
-  }
+  if (file == state.facts()) error.hint = remedy_for(StoredPart::event_log);
+  if (file == state.ledger()) error.hint = remedy_for(StoredPart::ledger);
+  if (file == state.snapshot() || file == state.history())
+    error.hint = remedy_for(StoredPart::history);
   return error;
 }
 
@@ -103,58 +92,50 @@ void check_for_gap(const StateFolder& state, const std::string& missing, StateRe
   }
 }
 
-/// Whether a replica has exactly the outputs with this digest.
-bool holds_result(const ReplicaFiles& files, const JobRecord& job, const core::Digest& digest) {
-  std::error_code ignored;
-  const auto held = files.directory(std::filesystem::temp_directory_path(ignored));
-  if (!held) return false;
-  const auto tree = formats::job::hash_job_outputs(held->path + "/outputs", job.description.outputs,
-                                                   job.description.resources.files);
-  return tree && tree->digest == digest;
-}
-
-void check_results(const StateFolder& state, const Cluster& cluster, StateReport& report) {
+void check_jobs(const StateFolder& state, const Cluster& cluster, StateReport& report) {
   std::uint64_t sound = 0;
+  std::uint64_t unsealed = 0;
   cluster.for_each_job([&](const JobRecord& job) {
-    const bool is_purged = job.purged && job.purged->outputs;
-    if (job.phase() != JobPhase::accepted || job.control || is_purged) return;
-    for (const ReplicaRecord& replica : job.replicas) {
-      if (!replica.digest || !replica.agrees()) continue;
-      const ReplicaFiles files(state, {job.id, replica.replica, replica.attempt});
-      // A nexad that runs beside this may pack the job in between.
-      const bool was_packed = files.is_packed();
-      if (holds_result(files, job, *replica.digest) ||
-          (files.is_packed() != was_packed && holds_result(files, job, *replica.digest))) {
-        ++sound;
-        continue;
-      }
-      report.damage.push_back(damage_in(
-          files.place() + (files.is_packed() ? "" : "/outputs"),
-          fmt::format("the outputs of replica {} of job {} are missing or changed",
-                      replica.replica.value, job.id.value),
-          fmt::format("restore them from a backup, or run 'nexa job purge {}'; an intact replica "
-                      "is served meanwhile, if there is one",
-                      job.id.value)));
-    }
+    const JobFilesCheck check(state, cluster, job);
+    JobFilesCheck::Findings found = check.run(false);
+    // A nexad that runs beside this may have packed the job in between.
+    if (!found.damage.empty()) found = check.run(false);
+    report.damage.append_range(found.damage);
+    sound += found.sound_results;
+    unsealed += found.unsealed_replicas;
   });
   report.checked.push_back(fmt::format("results: {} replicas have their recorded digests", sound));
+  if (unsealed > 0) report.unknown.push_back("the logs of " + base::counted(unsealed, "replica"));
 }
 
-void check_inputs(const StateFolder& state, const Cluster& cluster, StateReport& report) {
-  std::set<core::Digest> seen;
-  cluster.for_each_job([&](const JobRecord& job) {
-    if (!cluster.may_run_again(job)) return;
-    for (const core::JobInput& input : job.description.inputs) {
-      if (!input.sha256 || !seen.insert(*input.sha256).second) continue;
-      const std::filesystem::path file = path_of_input(state, *input.sha256);
-      const auto tree = base::hash_tree(file.parent_path(), std::vector{file.filename().string()});
-      if (tree && tree->entries.size() == 1 && tree->entries[0].sha256 == *input.sha256) continue;
-      report.damage.push_back(damage_in(
-          file,
-          fmt::format("the input '{}' of job {} is missing or changed", input.name, job.id.value),
-          "submit a job with the same input, which stores it again"));
+/// The checksums of what a replay does not read.
+void check_parts(const StateFolder& state, const StoredEnds& ends, StateReport& report) {
+  const auto verify = [&](StoredPart part) {
+    PartFindings found = verify_part(state, part, ends);
+    for (core::Error& error : found.damage) {
+      const auto is_known = [&](const core::Error& known) {
+        return known.where.file == error.where.file;
+      };
+      if (std::ranges::none_of(report.damage, is_known)) report.damage.push_back(std::move(error));
     }
-  });
+    return found;
+  };
+  if (const auto events = verify({StoredPart::event_log}).without_checksum; events > 0)
+    report.unknown.push_back(base::counted(events, "event"));
+  for (const auto kind :
+       {StoredPart::ledger, StoredPart::keys, StoredPart::marks, StoredPart::staged})
+    verify({kind});
+  // Only a writer can roll back SQLite's journal.
+  if (std::filesystem::exists(state.history() + "-journal") ||
+      verify({StoredPart::history}).without_checksum > 0)
+    report.unknown.emplace_back("the indexes of history.db");
+  if (verify({StoredPart::lists}).without_checksum > 0) report.unknown.emplace_back("lists.db");
+  std::uint64_t inputs = 0;
+  for (std::uint32_t part = 0; part < parts_of_inputs; ++part)
+    inputs += verify({StoredPart::inputs, core::JobId{part}}).verified;
+  report.checked.push_back(fmt::format("inputs: {} files have their digests", inputs));
+  if (const auto files = verify({StoredPart::checks}).verified; files > 0)
+    report.checked.push_back(fmt::format("checks: {} files have their checksums", files));
 }
 
 }  // namespace
@@ -212,7 +193,7 @@ StateReport check_state(const std::string& path) {
       "event log: {} events replay identically{}{}{}",
       is_archived ? (*whole)->events_to_replay() : log.facts(),
       is_archived ? "; those before the snapshot are archived, and were not checked" : "",
-      log.is_of_current_format() ? "" : "; the next start migrates it to the current format",
+      log.is_of_current_format() ? "" : "; the next start continues it in the current format",
       log.torn_bytes() == 0 ? "" : "; the next start truncates an unacknowledged last record"));
   const std::uint64_t stored = (*whole)->ledger().recovery().entries;
   report.checked.push_back(fmt::format(
@@ -228,8 +209,8 @@ StateReport check_state(const std::string& path) {
   } else {
     report.damage.push_back(keys.error());
   }
-  check_results(*state, cluster, report);
-  check_inputs(*state, cluster, report);
+  check_jobs(*state, cluster, report);
+  check_parts(*state, {log.facts(), (*whole)->ledger_at_start()}, report);
   return report;
 }
 

@@ -12,12 +12,13 @@ namespace nexa::daemon {
 core::Result<void> check_keys(const StateFolder& state, const Cluster& cluster);
 
 struct StateReport {
-  std::vector<std::string> checked;  ///< a line for each part that is sound
-  std::vector<core::Error> damage;   ///< each with the way to recover as its hint
+  std::vector<std::string> checked;    ///< a line for each part that is sound
+  std::vector<core::Error> damage;     ///< each with the way to recover as its hint
+  std::vector<std::string> unknown{};  ///< what has no checksum, and could not be verified
 };
 
 /// Verifies a state directory without changing it, even while nexad runs: replays the whole event
-/// log, and hashes all stored results.
+/// log, and verifies the checksums of all stored files.
 StateReport check_state(const std::string& path);
 
 }  // namespace nexa::daemon

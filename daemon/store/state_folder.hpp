@@ -12,6 +12,7 @@ namespace nexa::daemon {
 /// Where a daemon keeps what it must not forget. Nobody else may look into it (mode 0700).
 ///
 ///   facts.jsonl    the event log, which is authoritative
+///   acknowledged   how many events it had at the last commit
 ///   log/           its closed segments, until they are archived
 ///   identity       see `was_restored`
 ///   clock          see `EventClock`
@@ -43,6 +44,7 @@ class StateFolder {
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string facts() const { return path_ + "/facts.jsonl"; }
+  [[nodiscard]] std::string acknowledged() const { return path_ + "/acknowledged"; }
   [[nodiscard]] std::string identity() const { return path_ + "/identity"; }
   [[nodiscard]] std::string clock_mark() const { return path_ + "/clock"; }
   [[nodiscard]] std::string leases() const { return path_ + "/lease"; }

@@ -111,6 +111,7 @@ Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
                                      snapshot ? snapshot->ledger : journal::LedgerPosition{});
   if (!ledger) return ledger.error();
   ledger_ = std::move(*ledger);
+  ledger_at_start_ = ledger_->file().position();
 
   FactReplay replay;
   if (snapshot) {
@@ -122,6 +123,7 @@ Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
   } else {
     history_ = HistoryFile::start_again(state_.history(), options_.read_only);
   }
+  history_->on_error([this](const core::Error& error) { note_unreadable_record(error); });
   writer_.emplace(storage_, state_.snapshot(), history_->keys(), attempted_);
 
   const auto take = [&](RecordedFact&& recorded, int line) -> Result<void> {
@@ -143,8 +145,9 @@ Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
     static_cast<void>(writer_->finish().has_value());
     return ledger_->commit();
   };
-  auto log =
-      FactLog::open(storage_, state_.facts(), take, snapshot ? snapshot->log : LogPosition{});
+  auto log = FactLog::open(storage_, state_.facts(), take, snapshot ? snapshot->log : LogPosition{},
+                           AcknowledgedEvents::read(storage_, state_));
+  is_deciding_ = false;
   if (!log) return log.error();
   log_.emplace(std::move(*log));
   cluster_ = std::move(replay.cluster);
@@ -161,9 +164,20 @@ Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
                   "the event log is missing or is an old copy: restore it from a backup");
 }
 
-Result<void> StateStore::migrate() {
-  if (auto done = forget_identity(storage_, state_); !done) return done;
-  return log_->migrate();
+/// A decision that takes a damaged record for absent could not be replayed.
+void StateStore::note_unreadable_record(const core::Error& error) {
+  if (is_deciding_) history_->give_up(error);
+  damage_->suspect({StoredPart::history});
+  damage_->unreadable_record =
+      core::make_error(error.code, "nexad's history of jobs is damaged: " + error.message,
+                       "an administrator finds the remedy with 'nexa cluster health'");
+}
+
+Result<void> StateStore::commit_events() {
+  if (!log_->has_uncommitted()) return log_->commit();
+  auto done = log_->commit();
+  if (done) acknowledged_.write(log_->facts());
+  return done;
 }
 
 Result<void> StateStore::close_segment() {
@@ -196,14 +210,16 @@ void StateStore::record(const ClusterFact& fact, core::Time now) {
 }
 
 Result<void> StateStore::apply(const ClusterFact& fact, core::Time now) {
+  is_deciding_ = true;
   auto answer = cluster_->apply(fact, now);
+  is_deciding_ = false;
   record(fact, now);
   purges_.insert(cluster_->purges().begin(), cluster_->purges().end());
   return answer;
 }
 
 Result<void> StateStore::commit_ledger() {
-  if (auto done = log_->commit(); !done) return done;
+  if (auto done = commit_events(); !done) return done;
   return ledger_->commit();
 }
 
@@ -261,6 +277,7 @@ void StateStore::begin_writing(bool with_snapshot, bool in_background) {
 Result<void> StateStore::finish_writing() {
   const std::uint64_t covered = writer_->covered();
   auto done = writer_->finish();
+  if (!done && done.error().code == ErrorCode::corrupt) damage_->suspect({StoredPart::history});
   if (const auto error = std::exchange(unwritten_, std::nullopt)) return *error;
   if (covered == 0 && writer_->covered() != 0) history_->clear_damage_mark();
   return done;

@@ -10,6 +10,8 @@
 
 #include "daemon/log/fact_log.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/store/acknowledged_events.hpp"
+#include "daemon/store/damage_log.hpp"
 #include "daemon/store/history_file.hpp"
 #include "daemon/store/replayed_ledger.hpp"
 #include "daemon/store/snapshot_file.hpp"
@@ -39,7 +41,11 @@ class StateStore {
   [[nodiscard]] Cluster* cluster() const { return cluster_.get(); }
   [[nodiscard]] const HistoryFile& history() const { return *history_; }
   [[nodiscard]] journal::LedgerJournal& ledger() const { return ledger_->file(); }
+  /// How the ledger's file ended when it was opened.
+  [[nodiscard]] const journal::LedgerPosition& ledger_at_start() const { return ledger_at_start_; }
   [[nodiscard]] const FactLog& log() const { return *log_; }
+  /// Readers in other threads may outlive the store.
+  [[nodiscard]] const std::shared_ptr<DamageLog>& damage() const { return damage_; }
   /// Why the snapshot was not used, if there is one.
   [[nodiscard]] const std::optional<core::Error>& snapshot_fault() const { return snapshot_fault_; }
   /// Events that the last snapshot does not cover.
@@ -50,9 +56,7 @@ class StateStore {
   [[nodiscard]] std::set<core::JobId> take_purges() { return std::exchange(purges_, {}); }
   void purge_again(std::set<core::JobId> jobs) { purges_.merge(jobs); }
 
-  /// Converts an event log of an earlier format. Must precede the first new event.
-  core::Result<void> migrate();
-  /// See `FactLog::close_segment`. Both must be followed by `record_identity`.
+  /// See `FactLog::close_segment`. It must be followed by `record_identity`.
   core::Result<void> close_segment();
   core::Result<void> record_identity();
   /// Those that have not been archived.
@@ -66,7 +70,7 @@ class StateStore {
   core::Result<void> apply(const ClusterFact& fact, core::Time now);
 
   // After an error of these the process must end.
-  core::Result<void> commit_events() { return log_->commit(); }
+  core::Result<void> commit_events();
   /// Commits the events too: the ledger must never be ahead of them.
   core::Result<void> commit_ledger();
   /// Applies `Compacted`, and commits. The last write must be finished.
@@ -92,13 +96,18 @@ class StateStore {
   core::Result<void> check_files_against(const Snapshot& snapshot);
   core::Result<void> recover(const std::optional<Snapshot>& snapshot);
   void record(const ClusterFact& fact, core::Time now);
+  void note_unreadable_record(const core::Error& error);
   core::Result<Snapshot> positions() const;
   [[nodiscard]] std::uint64_t events_per_compaction() const;
 
   base::Storage& storage_;
   StateFolder state_;
   Options options_;
+  AcknowledgedEvents acknowledged_{storage_, state_};
+  std::shared_ptr<DamageLog> damage_ = std::make_shared<DamageLog>();
+  bool is_deciding_ = true;  ///< the cluster is applying or replaying an event
   std::unique_ptr<ReplayedLedger> ledger_;
+  journal::LedgerPosition ledger_at_start_;
   std::unique_ptr<HistoryFile> history_;
   std::unique_ptr<Cluster> cluster_;
   std::optional<FactLog> log_;

@@ -92,8 +92,8 @@ formats::job::TaskRow task_row(const JobRecord& job, std::uint32_t index,
 
 std::optional<verify::ResultAttestation> attested_result(const ReplicaFiles& replica) {
   const auto text = replica.read("reveal.json", 2 * verify::most_envelope_bytes);
-  if (!text) return std::nullopt;
-  const auto reveal = protocol::parse_replica_reveal(*text, "reveal.json");
+  if (!text || !*text) return std::nullopt;
+  const auto reveal = protocol::parse_replica_reveal(**text, "reveal.json");
   if (!reveal) return std::nullopt;
   const auto envelope = verify::parse_envelope(reveal->envelope, "reveal.json");
   if (!envelope) return std::nullopt;

@@ -1,6 +1,9 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +30,19 @@ struct IntactResult {
   HeldDirectory replica_directory{};  ///< keeps `directory` there
 };
 
+/// The lists of files of the results that were verified last, by their digests, so that fetching
+/// one file does not hash them all. Any thread may use it.
+class VerifiedTrees {
+ public:
+  [[nodiscard]] std::shared_ptr<const base::OutputTree> find(const core::Digest& digest) const;
+  std::shared_ptr<const base::OutputTree> add(base::OutputTree tree);
+
+ private:
+  mutable std::mutex mutex_;
+  std::deque<std::shared_ptr<const base::OutputTree>> trees_;
+  std::size_t entries_ = 0;
+};
+
 /// The stored copies of a job's result. It holds no reference to the job, so that a worker thread
 /// can check it.
 class StoredResult {
@@ -44,6 +60,10 @@ class StoredResult {
 
   /// Hashes the copies until one is intact. Errors: `corrupt` if none is.
   [[nodiscard]] core::Result<IntactResult> find_intact() const;
+  /// A regular file, from the first copy that has it intact. Not open if the result has no such
+  /// file. Errors: as above.
+  [[nodiscard]] core::Result<base::FileDescriptor> open(const std::string& name,
+                                                        VerifiedTrees& trees) const;
   [[nodiscard]] const std::vector<core::JobOutput>& outputs() const { return outputs_; }
 
  private:
@@ -52,6 +72,10 @@ class StoredResult {
     ReplicaFiles files;
     std::optional<core::Digest> digest;
   };
+
+  /// Errors: `corrupt`, whose message says what became of the files; `io`.
+  [[nodiscard]] core::Result<IntactResult> verify(const Copy& copy) const;
+  [[nodiscard]] core::Error no_intact_copy(const std::string& damage) const;
 
   core::JobId job_;
   std::vector<core::JobOutput> outputs_;

@@ -123,11 +123,13 @@ protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
       job.control ? events_.cluster().find(job.control->repeats) : nullptr;
   task.environment = environment_of(repeated != nullptr ? *repeated : job);
   if (job.control) task.tests = job.control->tests;
+  std::string lost_input;
   for (const core::JobInput& input : job.description.inputs) {
     if (formats::job::is_job_source(input.source)) continue;
     const auto path = input.sha256 ? cache_.find(*input.sha256) : std::nullopt;
+    if (!path && lost_input.empty()) lost_input = input.name;
     task.inputs.push_back({.name = input.name,
-                           .path = path.value_or(cache_.folder() + "/absent"),
+                           .path = path.value_or(""),
                            .sha256 = input.sha256.value_or(core::Digest{}),
                            .executable = input.executable,
                            .packed = input.packed});
@@ -136,6 +138,11 @@ protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
     task.outputs.push_back({.path = output.path, .optional = output.optional});
   }
   add_sources(events_, job, task);
+  if (!lost_input.empty()) {
+    task.unavailable = "nexad's copy of the input '" + lost_input +
+                       "' is damaged or missing; submit the job again";
+  }
+  if (!task.unavailable.empty()) task.inputs.clear();
   task.limits = limits_of(job.description);
   task.network = job.description.network;
   task.misbehaviour = node.misbehaviour;

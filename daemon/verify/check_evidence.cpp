@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "base/crypto/sha256.hpp"
-#include "base/os/read_file.hpp"
 #include "base/text/hex.hpp"
 #include "base/text/json_members.hpp"
 #include "base/text/strict_json.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/verify/evidence.hpp"
 
 namespace nexa::daemon {
@@ -16,7 +16,9 @@ namespace {
 nlohmann::ordered_json details_of_replica(const CheckRecord& check, const CheckFiles& files,
                                           std::uint32_t number) {
   constexpr std::size_t largest_details = std::size_t{4} << 20;
-  const auto text = base::read_file(files.details(check.job, number), largest_details);
+  const auto text = read_checked_file(files.details(check.job, number), largest_details);
+  if (!text && text.error().code == core::ErrorCode::corrupt)
+    return {{"damage", "nexad's copy of the diagnosis is damaged"}};
   auto json = text ? base::parse_strict_json(*text, "details") : text.error();
   return json && json->is_object() ? std::move(*json) : nlohmann::ordered_json();
 }
@@ -48,19 +50,21 @@ core::Result<CheckAttestation> attestation_of(const CheckRecord& check, const Cl
   evidence.policy = base::sha256("nexapod/check/v1");
   evidence.decided = check.decided;
   evidence.rule = validator::Rule::quorum;
+  bool is_damaged = false;
   const auto add = [&](const verify::Invocation& invocation, core::NodeId node, bool is_valid) {
     const std::string& name = cluster.nodes()[node.value].node.name;
     const auto key = keys.of_node(name);
     if (!key) return;
+    const auto statement = read_checked_file(files.statement(check.job, invocation.replica),
+                                             verify::most_envelope_bytes);
+    is_damaged = is_damaged || (!statement && statement.error().code == core::ErrorCode::corrupt);
     evidence.replicas.push_back(
         {.invocation = invocation,
          .node = name,
          .key = *key,
          .state = is_valid ? validator::ReplicaState::valid : validator::ReplicaState::invalid,
          .ground = is_valid ? validator::Ground::none : validator::Ground::disagrees,
-         .envelope = base::read_file(files.statement(check.job, invocation.replica),
-                                     verify::most_envelope_bytes)
-                         .value_or(std::string()),
+         .envelope = statement.value_or(std::string()),
          .domains = {{"machine", name}}});
     if (is_valid && evidence.canonical.job.empty()) evidence.canonical = invocation;
   };
@@ -77,6 +81,12 @@ core::Result<CheckAttestation> attestation_of(const CheckRecord& check, const Cl
     }
   }
   const nlohmann::ordered_json details = details_of(check, files);
+  if (is_damaged || details.contains("damage")) {
+    return core::make_error(
+        core::ErrorCode::corrupt,
+        "nexad's copy of the statements about job " + check.job.slurm_name() + " is damaged",
+        "ask the administrator to restore them from a backup");
+  }
   if (details.is_null()) {
     return core::make_error(
         core::ErrorCode::not_found,

@@ -64,8 +64,10 @@ Result<EvidenceReplica> evidence_of(const EventSink& events, const Keys& keys, c
   const core::VirtualNode& node =
       events.cluster().nodes()[replica.node.value].as_of(replica.started);
   std::string envelope;
-  if (const auto text = events.files_of(job, replica).read("reveal.json", longest_evidence)) {
-    if (auto reveal = protocol::parse_replica_reveal(*text, "reveal.json"))
+  const auto text = events.files_of(job, replica).read("reveal.json", longest_evidence);
+  if (!text && text.error().code != core::ErrorCode::limit_exceeded) return text.error();
+  if (text && *text) {
+    if (auto reveal = protocol::parse_replica_reveal(**text, "reveal.json"))
       envelope = std::move(reveal->envelope);
   }
   const auto key = key_behind(events, keys, node.name, envelope);

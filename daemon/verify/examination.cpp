@@ -14,6 +14,8 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
 #include "base/tree/output_tree.hpp"
+#include "core/bytes/hex.hpp"
+#include "daemon/store/replica_seal.hpp"
 #include "daemon/verify/native_comparison.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
@@ -103,6 +105,30 @@ Result<ResultComparison> compare_with(verify::compare::OutputComparer& comparer,
   return found;
 }
 
+/// A comparison with a damaged file would make an honest node lose its vote.
+Result<void> verify_compared_files(const Examination& wanted) {
+  const auto damaged = [](const std::string& what) {
+    return core::make_error(core::ErrorCode::corrupt, "nexad's copy of " + what + " is damaged");
+  };
+  for (const std::string& input : wanted.inputs) {
+    const std::filesystem::path path(input);
+    const std::string name = path.parent_path().filename().string() + path.filename().string();
+    if (core::to_hex(base::sha256_file(path).value_or({})) != name)
+      return damaged("an input of the comparison");
+  }
+  if (wanted.exact && wanted.hosts.empty()) return {};
+  for (const EarlierResult& earlier : wanted.earlier) {
+    const auto tree =
+        formats::job::hash_job_outputs(earlier.folder + "/outputs", wanted.outputs, wanted.files);
+    if (!tree && tree.error().code == core::ErrorCode::io) return tree.error();
+    if (!tree || tree->digest != earlier.digest ||
+        (!wanted.hosts.empty() && !log_matches_seal(earlier.folder)))
+      return damaged("the result of replica " + std::to_string(earlier.replica.value));
+  }
+  if (wanted.hosts.empty() || log_matches_seal(wanted.folder)) return {};
+  return damaged("its standard output");
+}
+
 Examined unproven(std::string problem) {
   Examined examined;
   examined.problem = std::move(problem);
@@ -140,6 +166,7 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   examined.digest = tree->digest;
   examined.envelope = reveal->envelope;
   if (wanted.earlier.empty()) return examined;
+  if (auto verified = verify_compared_files(wanted); !verified) return verified.error();
   verify::compare::OutputComparer comparer(wanted.outputs, workplace_of(wanted));
   for (const EarlierResult& earlier : wanted.earlier) {
     if (wanted.exact) break;
@@ -165,9 +192,13 @@ Result<Examined> examine(const Examination& wanted) {
 Result<Examined> examine(const Examination& wanted, const ResultStage& stage) {
   auto examined = look_at(wanted, stage);
   const bool is_kept = wanted.handed_in || worker::is_of_this_boot(wanted.folder);
-  if ((examined && examined->proven) || is_kept) return examined;
-  return core::make_error(core::ErrorCode::corrupt,
-                          "this machine went down before its outputs were persisted");
+  if (examined && examined->proven) return examined;
+  if (!is_kept) {
+    return core::make_error(core::ErrorCode::corrupt,
+                            "this machine went down before its outputs were persisted");
+  }
+  if (!examined || matches_seal(wanted.folder)) return examined;
+  return core::make_error(core::ErrorCode::corrupt, "it was damaged after nexad had received it");
 }
 
 }  // namespace nexa::daemon

@@ -62,6 +62,8 @@ struct Examination {
   NativeRunFacts run{};
   std::string script{};   ///< the path of a native job's script
   std::string lessons{};  ///< the path of what the tie-breaks of its family have shown
+  /// The inputs that the comparison reads. Each is named by its digest, as in `base::ContentCache`.
+  std::vector<std::string> inputs{};
   friend bool operator==(const Examination&, const Examination&) = default;
 };
 

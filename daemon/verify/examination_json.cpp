@@ -41,6 +41,7 @@ void fields(JsonRecord& json, Examination& wanted) {
     json.field("has_several_tasks", wanted.has_several_tasks);
   }
   run_fields(json, wanted.run);
+  if (json.has("inputs", !wanted.inputs.empty())) json.field("inputs", wanted.inputs);
   if (json.has("lessons", !wanted.lessons.empty())) {
     json.field("lessons", wanted.lessons);
     json.field("script", wanted.script);

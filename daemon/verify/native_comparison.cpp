@@ -15,6 +15,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
 #include "daemon/state/printed_difference.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/tasks/task_builder.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
 #include "verify/runs/replica_comparison.hpp"
@@ -41,7 +42,8 @@ class NativeComparison {
         rules_{workplace_of(examination), examination.outputs, native_log_bytes,
                text_or_nothing(examination.script), examination.has_several_tasks} {
     rules_.workplace.scratch += "/judged";
-    rules_.remembered = judge::parse_lessons(text_or_nothing(examination.lessons));
+    rules_.remembered =
+        judge::parse_lessons(read_checked_file(examination.lessons, native_log_bytes).value_or(""));
     for (const EarlierResult& earlier : examination.earlier) add_run(earlier.folder, earlier.run);
     add_run(examination.folder, examination.run);
   }
@@ -183,7 +185,8 @@ class NativeComparison {
       lessons.insert(rules_.remembered.begin(), rules_.remembered.end());
     if (!lessons.empty() && base::make_folder_of(examination_.lessons)) {
       static_cast<void>(
-          base::write_file(examination_.lessons, judge::to_bytes(lessons)).has_value());
+          base::write_file(examination_.lessons, checked_text(judge::to_bytes(lessons)))
+              .has_value());
     }
   }
 

@@ -15,6 +15,7 @@
 #include "base/os/read_file.hpp"
 #include "daemon/events/event_sink.hpp"
 #include "daemon/state/printed_difference.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/tasks/job_assurance.hpp"
 #include "daemon/tasks/task_builder.hpp"
 #include "daemon/verify/native_findings.hpp"
@@ -38,11 +39,22 @@ std::string findings_text(const Json& findings) {
   return findings.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-/// Null if the replica has none.
+/// Null if the replica has none. Damaged ones have only the member `damage`.
 Json read_findings(const ReplicaFiles& replica) {
-  const auto text = replica.read("findings.json", longest_findings);
-  Json findings = text ? Json::parse(*text, nullptr, false) : Json();
-  return findings.is_object() ? findings : Json();
+  const auto text = replica.read(findings_file, 2 * longest_findings);
+  if (!text && text.error().code == core::ErrorCode::limit_exceeded) return {};
+  if (text && !*text) return {};
+  const auto bytes = text ? parse_checked_text(**text, findings_file) : text.error();
+  Json findings = Json::parse(bytes.value_or(""), nullptr, false);
+  if (findings.is_object()) return findings;
+  return {{"damage", replica.damaged("the notes and the diagnosis").message}};
+}
+
+void add_damage_warning(Json& response, const Json& findings) {
+  if (!findings.contains("damage")) return;
+  response["warnings"].push_back({{"code", "damaged"},
+                                  {"message", findings["damage"]},
+                                  {"hint", "warnings may be missing here; the verdict stands"}});
 }
 
 /// The last line of a replica's standard error that is not blank; empty if there is none.
@@ -316,14 +328,16 @@ core::Result<void> write_findings(const Examination& examination, const Examined
     findings["diagnosis"] = std::move(*diagnosis);
   }
   if (findings.is_null()) return {};
-  return worker::write_record(examination.folder + "/findings.json", findings_text(findings));
+  return worker::write_record(examination.folder + '/' + findings_file,
+                              checked_text(findings_text(findings)));
 }
 
 void add_result_warnings(Json& response, const EventSink& events, const JobRecord& job) {
   if (job.canonical().value == 0) return;
   const Json findings = read_findings(events.files_of(job, *job.find(job.canonical())));
-  if (Json warnings = verdict_warnings(findings, job); !warnings.empty())
-    response["warnings"] = std::move(warnings);
+  for (Json& warning : verdict_warnings(findings, job))
+    response["warnings"].push_back(std::move(warning));
+  add_damage_warning(response, findings);
   if (findings.contains("stderr_line")) response["stderr_line"] = findings["stderr_line"];
 }
 
@@ -346,6 +360,10 @@ void add_findings(Json& verdict, const EventSink& events, const JobRecord& job) 
     Json findings = read_findings(events.files_of(job, replica));
     if (findings.contains("disputed_stdout"))
       verdict["disputed_stdout"] = findings["disputed_stdout"];
+  }
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.digest && replica.replica != job.canonical())
+      add_damage_warning(verdict, read_findings(events.files_of(job, replica)));
   }
   add_host_classes(verdict, events, job);
   if (job.canonical().value == 0) return;

@@ -36,7 +36,8 @@ void bound_by(const core::JobDescription& job, validator::compare::ScriptParamet
 
 /// The comparator as it is used here: what names an input of the job names a file of the cache.
 Result<std::string> local_comparator(const std::string& text, const core::JobDescription& job,
-                                     const base::ContentCache& cache) {
+                                     const base::ContentCache& cache,
+                                     std::vector<std::string>& inputs) {
   auto comparator = validator::compare::parse_comparator(text);
   if (!comparator) return comparator.error();
   std::string* file = nullptr;
@@ -55,7 +56,7 @@ Result<std::string> local_comparator(const std::string& text, const core::JobDes
     return core::make_error(core::ErrorCode::not_found,
                             "the comparator's file '" + *file + "' is not among the inputs");
   }
-  *file = *path;
+  *file = inputs.emplace_back(*path);
   return validator::compare::to_text(*comparator);
 }
 
@@ -86,6 +87,7 @@ void add_native_facts(Examination& wanted, const EventSink& events, const JobRec
     if (input.name == "script" && input.sha256)
       wanted.script = cache.find(*input.sha256).value_or("");
   }
+  if (!wanted.script.empty()) wanted.inputs.push_back(wanted.script);
   wanted.lessons = CheckFiles(events.state().checks())
                        .tie_break_lessons(job.user, program_of(job.description).value);
 }
@@ -186,7 +188,8 @@ Result<Examination> Verifier::examination_of(const JobRecord& job,
   wanted.outputs = job.description.outputs;
   for (std::size_t i = 0; i < wanted.outputs.size(); ++i) {
     core::JobOutput& output = wanted.outputs[i];
-    auto comparator = local_comparator(output.comparator, job.description, tasks_.cache());
+    auto comparator =
+        local_comparator(output.comparator, job.description, tasks_.cache(), wanted.inputs);
     if (!comparator) return comparator.error();
     if (*comparator != output.comparator) wanted.submitted_comparators[i] = output.comparator;
     output.comparator = std::move(*comparator);
@@ -234,6 +237,7 @@ void Verifier::examined(const core::ReplicaAttempt& key, const Result<Examined>&
     // A fault of this machine, such as a full disk: nobody is blamed for it, and it may pass.
     spdlog::warn("cannot verify the result of replica {} of job {}: {}", key.replica.value,
                  key.job.value, result.error().message);
+    events_.damage().suspect({StoredPart::job, key.job});
     const bool may_pass = result.error().code == core::ErrorCode::io;
     if (may_pass && ++examinations_failed_[key.job] < most_examinations) {
       examine_again_[key.job] = events_.now() + examine_again_after;

@@ -258,7 +258,7 @@ class Archive(Backups, ApiTest):
     def test_the_log_leaves_the_state_directory_and_everything_stays(self):
         client, jobs = self.archive_twice()
         header, *events = (self.state / "facts.jsonl").read_text().splitlines()
-        self.assertEqual(json.loads(header)["schema"], "nexa.facts/3")
+        self.assertEqual(json.loads(header)["schema"], "nexa.facts/4")
         self.assertLess(len(events), 5)
         self.assertEqual(list((self.state / "log").iterdir()), [])
         self.kill_daemon()

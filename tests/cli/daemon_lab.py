@@ -188,9 +188,12 @@ class DaemonTest(common.CommandTest):
             time.sleep(0.1)
 
     def recorded(self):
-        """The lines of the journal of facts, but for the first."""
-        text = (self.state / "facts.jsonl").read_text()
-        return [json.loads(line) for line in text.splitlines()[1:]]
+        """The lines of the event log's segments, without their headers."""
+        events = []
+        for path in (*sorted(self.state.glob("log/facts-*.jsonl")), self.state / "facts.jsonl"):
+            header, *lines = map(json.loads, path.read_text().splitlines())
+            events[header.get("after", 0):] = lines
+        return events
 
     def facts(self):
         """The recorded facts, as pairs of a word and its members."""

@@ -112,7 +112,7 @@ class Fixture(Unpacked):
             self.assert_answers(self.expected["small"])
             self.stop_daemon()
         self.assertTrue((self.state / "facts.jsonl").read_text().startswith(
-            '{"schema":"nexa.facts/2","version":'))
+            '{"schema":"nexa.facts/4","version":'))
         rules = [members["rules"] for _, members in self.facts() if "rules" in members]
         self.assertEqual(rules[-1], "measured")
         self.assertIn(rules[:-1], ([], ["attribution"], ["lottery"]))
@@ -498,6 +498,52 @@ class Archived(Unpacked, DaemonTest):
 
 class Release030Enrolment(Format2OnSlurm):
     archive = "0.3.0-enrolment.tar.gz"
+
+
+class Release040(Release030):
+    archive = "0.4.0.tar.gz"
+
+
+class Release040Recovery(Release030Recovery):
+    archive = "0.4.0-recovery.tar.gz"
+
+
+class Release040Mesh(Release030Mesh):
+    archive = "0.4.0-mesh.tar.gz"
+
+
+class Release040Agents(Release030Agents):
+    archive = "0.4.0-agents.tar.gz"
+
+
+class Release040Workflows(Release030Workflows):
+    """nexad has crashed with open jobs."""
+
+    archive = "0.4.0-workflows.tar.gz"
+
+
+class Release040Tiers(Format3Tiers):
+    archive = "0.4.0-tiers.tar.gz"
+
+
+class Release040Archived(Archived):
+    archive = "0.4.0-archived.tar.gz"
+
+
+class Release040OnSlurm(Release030OnSlurm):
+    archive = "0.4.0-slurm.tar.gz"
+
+
+class Release040Checks(Release030Checks):
+    archive = "0.4.0-checks.tar.gz"
+
+
+class Release040Screening(Format3Screening):
+    archive = "0.4.0-screening.tar.gz"
+
+
+class Release040Enrolment(Format2OnSlurm):
+    archive = "0.4.0-enrolment.tar.gz"
 
 
 if __name__ == "__main__":

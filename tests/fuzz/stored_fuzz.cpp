@@ -1,4 +1,4 @@
-// The files that nexad writes in place of others: the pack of a job, and the opening of a ledger.
+// The files that nexad writes itself: packs, seals, checked files and the opening of a ledger.
 
 #include <cstddef>
 #include <cstdint>
@@ -7,7 +7,10 @@
 
 #include "base/os/compression.hpp"
 #include "core/assert.hpp"
+#include "daemon/log/line_checksum.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/store/job_pack.hpp"
+#include "daemon/store/replica_seal.hpp"
 #include "journal/ledger_opening.hpp"
 
 // NOLINTNEXTLINE(readability-identifier-naming)
@@ -27,6 +30,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
           "a packed file stays in its directory");
     }
   }
+  static_cast<void>(daemon::parse_checked_text(bytes, "file").has_value());
+  static_cast<void>(daemon::parse_seal(bytes, "seal").has_value());
+  NEXA_ASSERT(daemon::parse_checked_text(daemon::checked_text(bytes), "file").value() == bytes,
+              "a checked file is read as it was written");
+  std::string line(bytes);
+  static_cast<void>(daemon::take_line_checksum(line, 1));
   if (const auto opening = journal::parse_opening(bytes, "ledger");
       opening && !opening->is_empty()) {
     ledger::Chain chain = opening->chain;

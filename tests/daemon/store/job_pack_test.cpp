@@ -7,6 +7,8 @@
 #include <fstream>
 #include <string>
 
+#include "base/os/read_file.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "tests/base/scratch.hpp"
 
 namespace nexa::daemon::job_pack_test {
@@ -46,7 +48,7 @@ class Packs : public ::testing::Test {
 TEST_F(Packs, KeepModesLinksAndEmptyDirectories) {
   add_replica(1);
   pack();
-  EXPECT_EQ(files(1).read("outputs/run me\n", 100), "result 1");
+  EXPECT_EQ(files(1).read("outputs/run me\n", 100).value(), "result 1");
   struct stat status {};
   ASSERT_EQ(::fstat(files(1).open("outputs/run me\n")->get(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777U, 0700U);
@@ -66,7 +68,7 @@ TEST_F(Packs, LeaveOutTheTaskButNoOutputOfThatName) {
     std::ofstream(directory(1) + name) << "{}";
   pack();
   EXPECT_FALSE(files(1).kind_of("task.json"));
-  EXPECT_EQ(files(1).read("outputs/task.json", 100), "{}");
+  EXPECT_EQ(files(1).read("outputs/task.json", 100).value(), "{}");
 }
 
 TEST_F(Packs, TakeALaterReplicaAndKeepTheEarlierOnes) {
@@ -78,7 +80,8 @@ TEST_F(Packs, TakeALaterReplicaAndKeepTheEarlierOnes) {
   add_replica(3);
   pack();
   for (const std::uint32_t replica : {1U, 2U, 3U})
-    EXPECT_EQ(files(replica).read("outputs/run me\n", 100), "result " + std::to_string(replica));
+    EXPECT_EQ(files(replica).read("outputs/run me\n", 100).value(),
+              "result " + std::to_string(replica));
 }
 
 TEST_F(Packs, LoseOnlyWhatIsPurged) {
@@ -86,7 +89,7 @@ TEST_F(Packs, LoseOnlyWhatIsPurged) {
   pack();
   ASSERT_TRUE(purge_pack(state_, job, true, false));
   EXPECT_FALSE(files(1).kind_of("outputs"));
-  EXPECT_EQ(files(1).read("stdout", 100), "log");
+  EXPECT_EQ(files(1).read("stdout", 100).value(), "log");
 }
 
 TEST_F(Packs, DamageToOneReplicaLeavesTheOther) {
@@ -98,7 +101,58 @@ TEST_F(Packs, DamageToOneReplicaLeavesTheOther) {
   ASSERT_TRUE(damaged.write(state_.pack(job)));
   const bool is_first = damaged.replicas[0].name == "1";
   EXPECT_EQ(files(is_first ? 1 : 2).open("stdout").error().code, core::ErrorCode::corrupt);
-  EXPECT_EQ(files(is_first ? 2 : 1).read("stdout", 100), "log");
+  EXPECT_EQ(files(is_first ? 2 : 1).read("stdout", 100).value(), "log");
+}
+
+TEST_F(Packs, LoseAtMostOneReplicaToAFlippedBitAndNoneToOneInTheHeader) {
+  add_replica(1);
+  add_replica(2);
+  pack();
+  const std::string whole = base::read_file(state_.pack(job), 1 << 20).value();
+  for (std::size_t at = 0; at < whole.size(); ++at) {
+    std::string bytes = whole;
+    bytes[at] = static_cast<char>(bytes[at] ^ (1 << (at % 8)));
+    std::ofstream(state_.pack(job), std::ios::trunc) << bytes;
+    int intact = 0;
+    for (const std::uint32_t replica : {1U, 2U}) {
+      const auto read = files(replica).read("outputs/run me\n", 100);
+      if (read) {
+        ASSERT_EQ(*read, "result " + std::to_string(replica)) << at;
+        ++intact;
+      } else {
+        ASSERT_EQ(read.error().code, core::ErrorCode::corrupt) << at;
+      }
+    }
+    ASSERT_GE(intact, at <= whole.find('\n') ? 2 : 1) << at;
+  }
+}
+
+TEST_F(Packs, ReportAChangedOrMissingLogAsDamageAndOneThatNeverExistedAsAbsent) {
+  for (const std::uint32_t replica : {1U, 2U, 3U}) {
+    add_replica(replica);
+    ASSERT_TRUE(seal_replica(directory(replica)));
+  }
+  std::ofstream(directory(2) + "/stdout") << "lot";
+  fs::remove(directory(3) + "/stdout");
+  for (const bool is_packed : {false, true}) {
+    if (is_packed) pack();
+    EXPECT_EQ(files(1).read("stdout", 100).value(), "log");
+    EXPECT_FALSE(files(1).open("stderr")->is_open());
+    EXPECT_EQ(files(2).open("stdout").error().code, core::ErrorCode::corrupt);
+    EXPECT_EQ(files(3).open("stdout").error().code, core::ErrorCode::corrupt);
+  }
+}
+
+TEST(CheckedText, NoticesEachFlippedBitAndEachTruncation) {
+  const std::string whole = checked_text("{}");
+  EXPECT_EQ(parse_checked_text(whole, "file").value(), "{}");
+  EXPECT_EQ(parse_checked_text("{}", "of an earlier release").value(), "{}");
+  for (std::size_t bit = 0; bit < 8 * whole.size(); ++bit) {
+    std::string text = whole;
+    text[bit / 8] = static_cast<char>(text[bit / 8] ^ (1 << (bit % 8)));
+    EXPECT_FALSE(parse_checked_text(text, "file")) << bit;
+    EXPECT_FALSE(parse_checked_text(whole.substr(0, bit / 8), "file")) << bit;
+  }
 }
 
 TEST_F(Packs, LeaveALargeOrSpecialFileAlone) {

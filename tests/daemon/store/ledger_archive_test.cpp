@@ -63,7 +63,7 @@ class LedgerArchive : public ::testing::Test {
 
   void expect_same_statement(const journal::FileStatement& part, const std::string& account) {
     const ledger::Statement whole =
-        journal::read_statement(archive_, store_->cluster()->entries(), account, {})->statement;
+        journal::read_statement(archive_, store_->ledger().committed_end(), account, {})->statement;
     ASSERT_TRUE(part.archived_until);
     EXPECT_EQ(part.statement.closing, whole.closing) << account;
     const std::size_t archived = whole.lines.size() - part.statement.lines.size();
@@ -120,12 +120,12 @@ TEST_F(LedgerArchive, StatementsOpenWithTheArchivedBalance) {
   ASSERT_TRUE(current.open({}));
   for (int round = 0; round < 2; ++round) {
     work(150);
-    ASSERT_TRUE(current.add({}, 0, store_->cluster()->entries()));
+    ASSERT_TRUE(current.add({}, 0, store_->ledger().committed_end()));
     archive(0);
   }
   work(100);
   ASSERT_TRUE(extend());
-  const std::uint64_t entries = store_->cluster()->entries();
+  const journal::LedgerEnd entries = store_->ledger().committed_end();
   ListTables fresh({scratch_.file("fresh.db"), "origin", state_.ledger()});
   ASSERT_TRUE(fresh.open({}) && fresh.add({}, 0, entries) && current.add({}, 0, entries));
   for (const char* const account : {"user:user0", "user:user1", "node:0", "node:2", "op:mint"}) {
