@@ -128,10 +128,10 @@ class Preparation {
     if (!exported) return exported.error();
     if (!removed) return removed.error();
     // Owners are those of the job's user anyway, and devices are its sandbox's own.
-    const auto unpacked = run(
-        {"tar", "--extract", "--file", archive, "--directory", partial_ + "/root",
-         "--no-same-owner", "--delay-directory-restore", "--exclude=dev/*", "--exclude=./dev/*"},
-        cancel_fd_);
+    const auto unpacked = run({"tar", "--extract", "--file", archive, "--directory",
+                               partial_ + "/root", "--no-same-owner", "--delay-directory-restore",
+                               "--anchored", "--exclude=dev/*", "--exclude=./dev/*"},
+                              cancel_fd_);
     if (!unpacked) return unpacked.error();
     std::error_code error;
     fs::remove(archive, error);
@@ -196,6 +196,36 @@ Result<void> give_to_sandbox_user(const fs::path& path) {
   return base::system_error("change the owner of", path, error ? error.value() : errno);
 }
 
+bool is_mounted_anywhere(const std::string& image) {
+  constexpr std::size_t most_bytes = std::size_t{16} << 20;
+  std::error_code error;
+  for (fs::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
+    if (base::read_file(at->path() / "mountinfo", most_bytes)
+            .value_or("")
+            .contains(image + "/root"))
+      return true;
+  }
+  return false;
+}
+
+/// Up to release 0.4.0, an image was named by its digest alone, and its directories named `dev`
+/// were empty. A replica that started before an upgrade may still use one.
+void remove_incomplete_images(const std::string& store) {
+  std::error_code error;
+  for (fs::directory_iterator at(store, error), end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename();
+    if (!base::digest_of_hex(name) || is_mounted_anywhere(name)) continue;
+    std::error_code ignored;
+    for (fs::recursive_directory_iterator in(at->path(), ignored), last; in != last;
+         in.increment(ignored)) {
+      if (fs::is_directory(in->symlink_status(ignored)))
+        fs::permissions(in->path(), fs::perms::owner_all, ignored);
+    }
+    fs::remove_all(at->path(), ignored);
+    fs::remove(at->path().string() + ".lock", ignored);
+  }
+}
+
 Result<OciImage> read_image(const std::string& folder) {
   OciImage image{.root = folder + "/root", .environment = {}};
   const auto text = base::read_file(folder + "/environment.json", most_configuration);
@@ -225,7 +255,8 @@ Result<OciImage> provide_image(const std::string& store, const std::string& name
     return core::make_error(ErrorCode::invalid_argument,
                             "the image '" + name + "' has no SHA-256 digest after its name");
   }
-  const std::string folder = store + '/' + core::to_hex(*digest);
+  const std::string folder = store + '/' + core::to_hex(*digest) + "-2";
+  remove_incomplete_images(store);
   if (!fs::exists(folder)) {
     std::error_code error;
     fs::create_directories(store, error);

@@ -50,6 +50,8 @@ def layer():
             add_link(archive, f"bin/{name}", "busybox")
         add_file(archive, "etc/motd", b"of the image\n")
         add_file(archive, "etc/shadow", b"root:secret\n", 0o640, group=42)
+        for name in ("opt/envs/dev/tool", "opt/dev/dev/tool", "dev/tool"):
+            add_file(archive, name, name.encode() + b"\n")
         add_link(archive, "etc/passwd", "/etc/shadow")
         add_link(archive, "work", "/etc")
         add_link(archive, "script", "/bin/busybox")
@@ -130,6 +132,17 @@ class Containers(daemon_lab.DaemonTest):
         self.assertIn("/bin/new: Read-only file system", text)
         self.assertNotIn("usr", text.split("hello")[1].split("uid=")[0].split("\n"))
         self.assertNotIn("HOME=/root", text)
+
+    def test_directories_named_dev_are_kept_also_after_an_upgrade(self):
+        incomplete = self.state / "images" / self.digest.removeprefix("sha256:")
+        (incomplete / "root/opt/envs/dev").mkdir(parents=True)
+        number = self.accepted(job(self.image, ["cat /opt/*/dev/tool > out.txt",
+                                                "test ! -e /dev/tool"]))
+        self.assertEqual(self.output_of(number), "opt/dev/dev/tool\nopt/envs/dev/tool\n")
+        self.assertFalse(incomplete.exists())
+
+    def test_a_failure_in_a_pipe_fails_a_script_without_bash(self):
+        self.assertEqual(self.run_job(job(self.image, ["cat lost | cat > out.txt"]))[1], "failed")
 
     def test_the_image_is_kept(self):
         self.accepted(job(self.image, ["id > out.txt"]))
