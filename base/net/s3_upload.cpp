@@ -1,8 +1,10 @@
 #include "base/net/s3_upload.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -10,6 +12,9 @@
 #include "base/crypto/sha256.hpp"
 #include "base/net/curl_library.hpp"
 #include "base/net/source_url.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/hex.hpp"
 #include "base/text/plain_text.hpp"
 
 namespace nexa::base {
@@ -40,6 +45,30 @@ core::Result<void> s3_outcome(const std::string& url, const core::Result<HttpRep
       plain_line(fmt::format("cannot write '{}': HTTP {} {} {}", url, reply->status, code,
                              xml_text(reply->body, "Message").substr(0, 300))),
       "check the bucket, $AWS_ACCESS_KEY_ID, $AWS_SECRET_ACCESS_KEY and $AWS_ENDPOINT_URL");
+}
+
+/// S3 verifies it, and a bucket with Object Lock refuses an upload without it.
+std::string checksum_header(const core::Digest& digest) {
+  return "x-amz-checksum-sha256: " + to_base64(digest.bytes);
+}
+
+/// Also adds the bytes to `whole`.
+core::Result<core::Digest> digest_of_part(const S3Upload::Object& object, std::uint64_t offset,
+                                          std::uint64_t bytes, Sha256Stream& whole) {
+  Sha256Stream part;
+  std::string buffer(std::size_t{1} << 20, '\0');
+  for (const std::uint64_t end = offset + bytes; offset < end;) {
+    const ssize_t count =
+        ::pread(object.file, buffer.data(), std::min<std::uint64_t>(buffer.size(), end - offset),
+                static_cast<off_t>(offset));
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return system_error("read the file for", object.url, count < 0 ? errno : EIO);
+    const std::string_view piece(buffer.data(), static_cast<std::size_t>(count));
+    part.add(piece);
+    whole.add(piece);
+    offset += piece.size();
+  }
+  return part.finish();
 }
 
 }  // namespace
@@ -122,6 +151,7 @@ core::Result<void> S3Upload::put(const Object& object) {
     done = put_in_parts(object, headers, condition);
   } else {
     headers.push_back(condition);
+    headers.push_back(checksum_header(digest_of_hex(object.sha256).value_or(core::Digest{})));
     done = s3_outcome(object.url, send(object.url, {},
                                        {.method = "PUT",
                                         .target = {},
@@ -142,6 +172,7 @@ core::Result<void> S3Upload::put_in_parts(const Object& object,
   const std::string empty = core::to_hex(sha256(""));
   HttpExchange start{.method = "POST", .target = {}, .headers = metadata};
   start.headers.emplace_back("Content-Length: 0");
+  start.headers.emplace_back("x-amz-checksum-algorithm: SHA256");
   const auto begun = send(object.url, "?uploads=", std::move(start), empty);
   if (auto done = s3_outcome(object.url, begun); !done) return done;
   const std::string upload = "uploadId=" + url_escaped(xml_text(begun->body, "UploadId"));
@@ -161,18 +192,29 @@ core::Result<void> S3Upload::send_parts(const Object& object, const std::string&
   constexpr std::uint64_t most_parts = 10'000;
   const std::uint64_t step = std::max(s3_part_bytes, object.bytes / most_parts + 1);
   std::string list = "<CompleteMultipartUpload>";
+  Sha256Stream whole;
   for (std::uint64_t offset = 0; offset < object.bytes; offset += step) {
     const std::uint64_t number = offset / step + 1;
+    const std::uint64_t bytes = std::min(step, object.bytes - offset);
+    const auto digest = digest_of_part(object, offset, bytes, whole);
+    if (!digest) return digest.error();
     auto reply = send(object.url, fmt::format("?partNumber={}&{}", number, upload),
                       {.method = "PUT",
                        .target = {},
+                       .headers = {checksum_header(*digest)},
                        .file = object.file,
                        .file_offset = offset,
-                       .file_bytes = std::min(step, object.bytes - offset)},
-                      "UNSIGNED-PAYLOAD");
+                       .file_bytes = bytes},
+                      core::to_hex(*digest));
     if (auto done = s3_outcome(object.url, reply); !done) return done;
-    list += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number,
-                        reply->headers["etag"]);
+    list += fmt::format(
+        "<Part><PartNumber>{}</PartNumber><ETag>{}</ETag><ChecksumSHA256>{}</ChecksumSHA256></"
+        "Part>",
+        number, reply->headers["etag"], to_base64(digest->bytes));
+  }
+  if (core::to_hex(whole.finish()) != object.sha256) {
+    return core::make_error(core::ErrorCode::io,
+                            "the file for '" + object.url + "' has changed since it was verified");
   }
   list += "</CompleteMultipartUpload>";
   return s3_outcome(object.url, send(object.url, '?' + upload,

@@ -20,6 +20,8 @@ for one in s3.list_objects_v2(Bucket="results").get("Contents", []):
     got = s3.get_object(Bucket="results", Key=one["Key"])
     metadata = {name.lower(): value for name, value in got["Metadata"].items()}
     assert hashlib.sha256(got["Body"].read()).hexdigest() == metadata["nexa-sha256"]
+    head = s3.head_object(Bucket="results", Key=one["Key"], ChecksumMode="ENABLED")
+    assert "ChecksumSHA256" in head, one["Key"]
     found[one["Key"]] = [metadata["nexa-sha256"], metadata["nexa-verified"]]
 print(json.dumps(found))
 """

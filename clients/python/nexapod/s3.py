@@ -55,13 +55,14 @@ class S3Prefix:
             # Without the right to list the bucket, a missing object gives 403.
             if error.response["Error"]["Code"] not in ("403", "404"):
                 raise
-            self._s3.upload_fileobj(file, self._bucket, key, ExtraArgs={"Metadata": metadata})
+            self._s3.upload_fileobj(file, self._bucket, key,
+                                    ExtraArgs={"Metadata": metadata, "ChecksumAlgorithm": "SHA256"})
             return url
         known = {name.lower(): value for name, value in head["Metadata"].items()}
         if known.get("nexa-sha256") == entry["sha256"]:
             return url
         if not series or known.get("nexa-series") != series:
             raise FileExistsError(f"'{url}' exists with other content")
-        self._s3.put_object(Bucket=self._bucket, Key=key, Body=file,
+        self._s3.put_object(Bucket=self._bucket, Key=key, Body=file, ChecksumAlgorithm="SHA256",
                             Metadata={**metadata, "nexa-replaces": head["ETag"]})
         return url
