@@ -21,6 +21,8 @@ class Daemon(DaemonTest):
         # Any other value closes the GPUs, at least in some releases of systemd.
         self.assertLessEqual({"ProtectClock=no", "PrivateDevices=no", "DevicePolicy=auto"},
                              set(systemd.systemctl("show", "nexad").splitlines()))
+        # A replay of a long event log takes more than the default of 90 s.
+        self.assertIn("TimeoutStartUSec=infinity", systemd.systemctl("show", "nexad").splitlines())
         systemd.systemctl("reload", "nexad")
         gate = self.new_gate()
         jobs = [self.submit(json.dumps({**JOB, "script": f"echo on; {gate}; echo 1 > out.txt"}))]
