@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <ctime>
@@ -10,14 +9,13 @@
 
 #include "base/text/plain_text.hpp"
 #include "base/text/rfc3339.hpp"
+#include "protocol/time_members.hpp"
 
 namespace nexa::cli {
 namespace {
 
 constexpr std::string_view microseconds_suffix = "_us";
 constexpr std::int64_t us_per_second = 1'000'000;
-/// Members that tell how long something took; all others that end in `_us` tell when it was.
-constexpr std::array<std::string_view, 4> lengths{"wall_us", "core_us", "gpu_us", "waited_us"};
 
 std::string local_text(std::int64_t time_us) {
   const auto seconds = static_cast<std::time_t>(time_us / us_per_second);
@@ -36,12 +34,11 @@ Answered seconds_of(std::int64_t us) {
 }
 
 std::pair<std::string, Answered> converted(const std::string& name, const Answered& value) {
-  if (!name.ends_with(microseconds_suffix) || !value.is_number_integer()) return {name, value};
+  const auto kind = value.is_number_integer() ? protocol::time_kind(name) : std::nullopt;
+  if (!kind) return {name, value};
   const auto us = value.get<std::int64_t>();
   const std::string stem = name.substr(0, name.size() - microseconds_suffix.size());
-  if (std::find(lengths.begin(), lengths.end(), name) != lengths.end()) {
-    return {stem + "_s", seconds_of(us)};
-  }
+  if (kind == protocol::TimeKind::duration) return {stem + "_s", seconds_of(us)};
   return {stem, base::utc_text(core::Time{core::Duration{us}})};
 }
 

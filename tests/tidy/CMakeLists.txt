@@ -8,7 +8,7 @@ function(nexa_tidy_test name)
 endfunction()
 
 set(folder "${CMAKE_CURRENT_SOURCE_DIR}")
-foreach(check layers sizes words docs_links hygiene waits)
+foreach(check layers sizes words docs_links hygiene waits time_members)
   nexa_tidy_test(${check} "${Python3_EXECUTABLE}" "${folder}/${check}.py")
   nexa_tidy_test(${check}_finds_violations
     "${Python3_EXECUTABLE}" "${folder}/${check}.py" --self-test)
