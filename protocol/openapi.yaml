@@ -876,7 +876,7 @@ paths:
   /api/v1/credits/transfers:
     post:
       operationId: credit.transfer
-      summary: Transfer credits
+      summary: Transfer credits to an existing user or account
       security: [{token: [submit]}]
       requestBody:
         content:
@@ -2581,6 +2581,9 @@ components:
         welcome:
           $ref: "#/components/schemas/Credits"
           description: What a new user receives with the first job
+        unknown_holder:
+          type: boolean
+          description: The grant opened an account for a name without a Unix account or token
     StatementLine:
       type: object
       required: [time_us, event, what, other, amount, balance, transfer]

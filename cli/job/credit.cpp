@@ -117,7 +117,12 @@ int move_credits(const CreditArguments& given, const char* call, const char* to,
                           .with = Answered{{to, given.account}, {"amount", text}},
                           .schema = schema,
                           .needs = {},
-                          .text = [&](const Answered&) {
+                          .text = [&](const Answered& answer) {
+                            if (answer.contains("unknown_holder")) {
+                              base::print_note("warning", "opened an account for '" +
+                                                              shown(given.account) +
+                                                              "', a name that nexad did not know");
+                            }
                             if (options.quiet) return std::string();
                             return fmt::format("{} credits to {}\n", text, shown(given.account));
                           }};

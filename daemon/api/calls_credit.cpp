@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -9,6 +10,7 @@
 #include "base/text/values.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/backend/slurm_submission.hpp"
 #include "journal/ledger_statement.hpp"
 #include "ledger/accounts/statement.hpp"
 #include "ledger/contracts/money_id.hpp"
@@ -167,7 +169,16 @@ std::optional<std::string> user_in(const Call& call, const char* name) {
   return std::nullopt;
 }
 
-void answer_balance(const Call& call, const std::string& name) {
+/// Whether anybody can spend the credits of this user or `org:NAME`.
+bool is_known_holder(const Cluster& cluster, const std::string& holder) {
+  const std::string account = account_of_holder(holder);
+  if (cluster.ledger().names().find(account) || cluster.billing().accounts.contains(account))
+    return true;
+  const auto is_theirs = [&](const auto& token) { return token.second.user == holder; };
+  return std::ranges::any_of(cluster.tokens(), is_theirs) || has_account(holder);
+}
+
+void answer_balance(const Call& call, const std::string& name, bool is_unknown = false) {
   CallAnswer answer;
   const ledger::Ledger& ledger = call.events.cluster().ledger();
   // A look at a job's credits pages its escrow account in.
@@ -192,6 +203,7 @@ void answer_balance(const Call& call, const std::string& name) {
     if (!found->second.restriction.empty())
       answer.result["restriction"] = found->second.restriction;
   }
+  if (is_unknown) answer.result["unknown_holder"] = true;
   call.answer(std::move(answer));
 }
 
@@ -231,8 +243,9 @@ void call_credit_grant(Call&& call) {
   if (!user) return;
   const auto amount = amount_of(call);
   if (!amount) return;
+  const bool is_unknown = !is_known_holder(call.events.cluster(), *user);
   if (!tell(call, CreditGranted{.user = *user, .amount = *amount, .by = call.caller.user})) return;
-  answer_balance(call, account_of_holder(*user));
+  answer_balance(call, account_of_holder(*user), is_unknown);
 }
 
 void call_credit_transfer(Call&& call) {
@@ -243,6 +256,11 @@ void call_credit_transfer(Call&& call) {
   if (*to == call.caller.user) {
     refuse(call, core::ErrorCode::invalid_argument, "cannot transfer credits to your own account",
            {}, "/to");
+    return;
+  }
+  if (!is_known_holder(call.events.cluster(), *to)) {
+    refuse(call, core::ErrorCode::not_found, "no user or account is named '" + *to + '\'',
+           "check the spelling; the recipient needs a Unix account, a token or a grant", "/to");
     return;
   }
   if (!tell(call, CreditTransferred{.from = call.caller.user, .to = *to, .amount = *amount})) {

@@ -45,6 +45,10 @@ class LossyProxy:
 class Repeated(ApiTest):
     options = []
 
+    def setUp(self):
+        super().setUp()
+        self.token("bob", "read")
+
     def balance(self):
         return float(self.document("credit", "balance", "--account", "bob")["balance"]) - 10_000
 

@@ -69,7 +69,7 @@ class Standby(Http, DaemonTest):
         """By turns with the command and with the Python client."""
         client = nexapod.Client(self.url, token)
         while not ended.wait(0.2):
-            name = f"n{time.monotonic_ns()}"
+            name = f"uid{time.monotonic_ns() // 1000 % 2**31}"  # a Unix user, who can be paid
             job = {**OFFSITE_JOB, "name": name}
             try:
                 if len(payees) % 2:
