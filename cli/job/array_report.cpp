@@ -23,7 +23,8 @@ std::string ended_job_line(const Answered& job) {
 
 std::string counts_text(const Answered& array) {
   std::string text;
-  for (const char* state : {"held", "waiting", "running", "accepted", "failed", "cancelled"}) {
+  for (const char* state :
+       {"held", "waiting", "running", "accepted", "purged", "failed", "cancelled"}) {
     const std::int64_t count = number_in(member(array, "counts"), state).value_or(0);
     if (count > 0) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, state);
   }

@@ -65,6 +65,8 @@ std::map<std::uint32_t, Answered> ended_jobs(const Answered& waited) {
 
 void note_end(const Answered& ended, formats::job::TaskRow& row) {
   row.state = text_in(ended, "state");
+  if (row.state == "accepted" && member(member(ended, "purged"), "outputs") == true)
+    row.state = formats::job::purged_state;
   row.assurance =
       formats::job::assurance_word(verify::assurance_in(ended).value_or(core::Assurance{}));
 }

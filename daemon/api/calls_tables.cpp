@@ -75,6 +75,8 @@ void call_array_table(Call&& call) {
       break;
     }
     table.rows.push_back(task_row(*job, task.index, naming));
+    if (job->phase() == JobPhase::accepted && job->purged && job->purged->outputs)
+      table.rows.back().state = formats::job::purged_state;
     for (const std::string& value : table.rows.back().values)
       bytes += value.size() + sizeof(std::string);
   }

@@ -145,7 +145,7 @@ void InputStaging::add_input(const EventSink& events, const JobRecord& job,
          {source.path, source.name_in(input, table.rows.back().directory),
           job.handling.awaits_staging}});
   }
-  if (!input.gathered.jobs.empty()) added.table = to_csv(table);
+  if (!input.gathered.jobs.empty()) added.table = to_exact_csv(table);
 }
 
 Result<PassedFiles> InputStaging::files_of(std::size_t input) const {

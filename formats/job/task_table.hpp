@@ -11,11 +11,14 @@
 
 namespace nexa::formats::job {
 
+/// Of an accepted task whose outputs are no longer stored.
+inline constexpr const char* purged_state = "purged";
+
 struct TaskRow {
   std::uint32_t index = 0;
   std::string directory;
   std::uint32_t job = 0;
-  std::string state;
+  std::string state;  ///< the job's, or `purged_state`
   std::string assurance;
   std::vector<std::string> values;
 };
@@ -31,6 +34,11 @@ struct TaskTable {
 /// The name of its level, or `compared_in_part`.
 std::string assurance_word(const core::Assurance& assurance);
 
+/// For `/input`: every value is exact.
+std::string to_exact_csv(const TaskTable& table);
+
+/// For a download, which people also open: a value that a spreadsheet would run as a formula gets a
+/// leading apostrophe. Signs and options, such as `+` and `-O2`, are exact.
 std::string to_csv(const TaskTable& table);
 
 /// It also writes the lines of the file, for clients in other languages.

@@ -196,8 +196,8 @@ class Client:
     def download_array(self, tasks: int | str, directory: str | Path,
                        files: Sequence[str] = ()) -> dict[int, list[Path] | None]:
         """Writes each accepted result to `directory`/INDEX, or under its name, and lists them in
-        tasks.csv. Returns the files by index, and None for a task without a result. Raises
-        `FileExistsError` if the directory has the results of other jobs."""
+        tasks.csv. Returns the files by index, and None for a task without a stored result.
+        Raises `FileExistsError` if the directory has the results of other jobs."""
         _check_is_local(directory)
         table = self._table(tasks)
         array, _, part = str(tasks).partition("_")
@@ -260,6 +260,8 @@ class Client:
         a selector, it copies each task as `download_array` does. Returns the outputs' URLs."""
         if isinstance(job, str):
             table = self._table(job)
+            if purged := sum(task["state"] == "purged" for task in table.tasks):
+                raise ValueError(f"the results of {purged} of the tasks of {job} were purged")
             if missing := sum(task["state"] != "accepted" for task in table.tasks):
                 raise ValueError(f"{missing} of the tasks of {job} have no result; "
                                  f"{job.partition('_')[0]}_accepted selects the others")

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import csv
 import hashlib
-from collections.abc import Callable, Iterable
+import io
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -24,9 +25,10 @@ class TaskTable(NamedTuple):
         return hashlib.sha256("\0".join([str(array), *cells]).encode()).hexdigest()
 
 
-def _owners(lines: Iterable[str]) -> dict[str, list[str]]:
-    """The job ID and the values of each directory."""
-    return {row[1]: [row[2], *row[5:]] for row in csv.reader(lines) if len(row) >= 5}
+def _owners(text: str) -> dict[str, list[str]]:
+    """The job ID and the values of each directory, without the guards against formulas."""
+    rows = [[cell.lstrip("'") for cell in row] for row in csv.reader(io.StringIO(text, newline=""))]
+    return {row[1]: [row[2], *row[5:]] for row in rows[1:] if len(row) >= 5}
 
 
 def claim_directory(directory: Path, array: TaskTable, selected: TaskTable,
@@ -34,11 +36,10 @@ def claim_directory(directory: Path, array: TaskTable, selected: TaskTable,
     """Lists the selected tasks in the directory, beside those of the array that it has already.
     Raises `FileExistsError` if it holds the results of other jobs."""
     path = directory / NAME
-    header, *lines = (path.read_text(encoding="utf-8") if path.exists()
-                      else array.header).split("\n")
-    if header.split(",")[:5] != array.header.rstrip("\n").split(",")[:5]:
+    text = path.read_bytes().decode() if path.exists() else array.header
+    if text.partition("\n")[0].rstrip().split(",")[:5] != array.header.rstrip().split(",")[:5]:
         raise FileExistsError(f"'{path}' is not a table of tasks; choose another directory")
-    before, now = _owners(lines), _owners(task["csv"] for task in array.tasks)
+    before, now = _owners(text), _owners(array.text().decode())
     directory.mkdir(parents=True, exist_ok=True)
     accepted = {task["directory"] for task in array.tasks if task["state"] == "accepted"}
     for name in (entry.name for entry in directory.iterdir()):
