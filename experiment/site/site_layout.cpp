@@ -103,7 +103,7 @@ Result<void> load_table(const std::string& path, Read read, formats::SlurmConf& 
   if (path.empty()) return {};
   auto text = base::open_text(path);
   if (!text) return text.error();
-  auto table = formats::TableReader::open(std::move(text->bytes));
+  auto table = formats::TableReader::open(std::move(*text));
   if (!table) return table.error();
   auto found = read(*table, conf);
   if (!found) return found.error();

@@ -68,6 +68,11 @@ std::size_t lines_above_job_header(std::string_view head) {
   return 0;
 }
 
+std::size_t lines_above_header(std::string_view head) {
+  const std::size_t above_jobs = lines_above_job_header(head);
+  return above_jobs != 0 ? above_jobs : title_lines(head);
+}
+
 core::Result<void> parse_csv_columns(std::string_view text, CsvColumns& columns) {
   std::vector<std::string_view> keys;
   keys.reserve(csv_meanings.size());

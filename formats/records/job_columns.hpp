@@ -71,6 +71,8 @@ std::size_t usual_column(const TableReader& table, const CsvMeaning& meaning);
 /// The number of lines above the header of a table of jobs, such as a shell prompt or a title. Zero
 /// if no line at the start of the text names the columns of jobs.
 std::size_t lines_above_job_header(std::string_view head);
+/// The same for any table: otherwise its `title_lines`.
+std::size_t lines_above_header(std::string_view head);
 
 /// Reads `submit=created,gpus=n_gpu` into `columns`. Errors: `invalid_argument`.
 core::Result<void> parse_csv_columns(std::string_view text, CsvColumns& columns);

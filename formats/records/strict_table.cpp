@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/os/text_source.hpp"
+#include "formats/records/table_layout.hpp"
 
 namespace nexa::formats {
 namespace {
@@ -128,7 +129,10 @@ class StrictTableParser {
     for (const ScannedRow& row : rows_) {
       if (auto fits = check_width(row); !fits) return fits.error();
     }
-    return named_columns();
+    auto table = named_columns();
+    if (!table) return table;
+    if (auto checked = refuse_summaries(*table); !checked) return checked.error();
+    return table;
   }
 
  private:
@@ -200,6 +204,23 @@ class StrictTableParser {
         "give each column a name and a cell, and quote cells that contain the separator");
   }
 
+  /// Quotes mark a row as data, unless the program that wrote the table quotes all text.
+  [[nodiscard]] Result<void> refuse_summaries(const StrictTable& table) const {
+    SummaryRows summaries;
+    for (const StrictTable::Row& row : table.rows) {
+      const std::vector<std::string_view> cells(row.cells.begin(), row.cells.end());
+      const auto found = summaries.add(cells, static_cast<std::uint64_t>(row.line));
+      if (!found) continue;
+      const auto line = static_cast<int>(found->line);
+      const auto& scanned = *std::ranges::lower_bound(rows_, line, {}, &ScannedRow::line);
+      if (scanned.starts_quoted && !header_.starts_quoted) continue;
+      return in_.error(
+          line, found->message,
+          "remove the row; if it is data, put its first value in quotes, and not the header's");
+    }
+    return {};
+  }
+
   Result<StrictTable> named_columns() {
     StrictTable table{{header_.line}, {}};
     for (const ScannedRow& row : rows_) table.rows.push_back({row.line});
@@ -260,11 +281,13 @@ Result<StrictTable> parse_strict_table(std::string_view text, const std::string&
   CellScanner in{text, &file};
   std::string separators;
   std::vector<CellScanner> comments;  // the first of those just above the header
+  const auto titles = static_cast<int>(title_lines(text));
   for (; !in.rest.empty() && !is_qiime_header(in.next_line()); in.skip_line()) {
     const std::string_view line = in.next_line();
     if (line.starts_with("sep=") && line.size() > 4) {
       separators = line[4];
-    } else if (!line.starts_with('#') && line.find_first_not_of(" \t\r,;") != std::string::npos) {
+    } else if (in.line > titles && !line.starts_with('#') &&
+               line.find_first_not_of(" \t\r,;") != std::string::npos) {
       break;
     }
     if (!line.starts_with('#')) comments.clear();

@@ -24,8 +24,8 @@ struct StrictTable {
 };
 
 /// Reads a table whose every cell matters, as R, pandas, Excel and QIIME write it. `TableReader`
-/// makes the best of a log; this refuses what has two readings. Comments, empty rows and empty
-/// columns without a name are left out. `file` is for errors: `corrupt` with the line.
+/// makes the best of a log; this refuses what has two readings. Titles, comments, empty rows and
+/// empty columns without a name are left out. `file` is for errors: `corrupt` with the line.
 core::Result<StrictTable> parse_strict_table(std::string_view text, const std::string& file);
 
 /// The same for a file, which may be compressed or in UTF-16. Errors: also those of reading.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text/loose_text.hpp"
+#include "formats/records/job_columns.hpp"
 
 namespace nexa::formats {
 namespace {
@@ -26,12 +27,14 @@ bool is_ruler(std::string_view line) {
 
 }  // namespace
 
-TableReader::TableReader(std::unique_ptr<base::ByteSource> source)
-    : name_(source->name()), lines_(std::move(source), longest_table_row) {}
+TableReader::TableReader(base::TextSource text)
+    : name_(text.bytes->name()),
+      lines_(std::move(text.bytes), longest_table_row),
+      dates_(text.head) {}
 
-Result<TableReader> TableReader::open(std::unique_ptr<base::ByteSource> source,
-                                      std::size_t skipped_lines) {
-  TableReader table(std::move(source));
+Result<TableReader> TableReader::open(base::TextSource text) {
+  const std::size_t skipped_lines = lines_above_header(text.head);
+  TableReader table(std::move(text));
   if (auto read = table.read_header(skipped_lines); !read) return read.error();
   table.fields_.clear();
   return table;
@@ -97,21 +100,62 @@ std::size_t TableReader::column_or_cut(std::initializer_list<std::string_view> n
   return absent;
 }
 
+void TableReader::expect_times(std::initializer_list<std::size_t> columns) {
+  for (const std::size_t column : columns) {
+    if (column != absent) times_[column];
+  }
+}
+
 Result<bool> TableReader::next() {
+  if (!has_ahead_ && dates_.has_serial_dates()) {
+    row_line_ = first_row_line_;
+    return error("the times seem to be a spreadsheet's dates, which count days",
+                 "save the times as YYYY-MM-DD HH:MM:SS, or as seconds from the first submission");
+  }
   if (!has_ahead_) return false;
   row_line_ = lines_.number();
+  if (first_row_line_ == 0) first_row_line_ = row_line_;
   std::swap(row_, ahead_);
   bool is_in_quotes = !continues_row && std::count(row_.begin(), row_.end(), '"') % 2 != 0;
   while (true) {
     if (auto read = read_ahead(); !read) return read.error();
-    if (!has_ahead_ || !(continues_row ? continues_row(row_, ahead_) : is_in_quotes)) break;
+    if (!has_ahead_ || !is_continued(is_in_quotes)) break;
     if (row_.size() > longest_table_row)
       return error("the row does not end", "is a quote missing?");
     row_.append(1, '\n').append(ahead_);
     is_in_quotes = is_in_quotes && std::count(ahead_.begin(), ahead_.end(), '"') % 2 == 0;
   }
   split();
+  if (auto checked = refuse_summary(); !checked) return checked.error();
+  if (auto rewritten = rewrite_times(); !rewritten) return rewritten.error();
   return true;
+}
+
+bool TableReader::is_continued(bool is_in_quotes) const {
+  if (!continues_row) return is_in_quotes;
+  const std::size_t first = ahead_.find(separator_);
+  const bool is_total =
+      first != std::string::npos && is_total_label(std::string_view(ahead_).substr(0, first));
+  return !is_total && continues_row(row_, ahead_);
+}
+
+Result<void> TableReader::refuse_summary() {
+  cells_.resize(fields_.size());
+  std::ranges::transform(fields_, cells_.begin(), base::without_blanks);
+  const auto found = summaries_.add(cells_, row_line_);
+  if (!found) return {};
+  row_line_ = found->line;
+  return error(found->message, "remove the row");
+}
+
+Result<void> TableReader::rewrite_times() {
+  if (fields_.size() != header_.size()) return {};
+  for (auto& [column, text] : times_) {
+    auto time = dates_.rewrite(cells_[column]);
+    if (!time) return error(time.error().message, time.error().hint);
+    if (*time) fields_[column] = text = std::move(**time);
+  }
+  return {};
 }
 
 void TableReader::split() {

@@ -27,7 +27,7 @@ core::Result<std::string> Anonymizer::anonymize(const std::string& table, const 
   std::string text;
   // The first pass finds all users, after whom an earlier row's account may be named.
   for (const bool writes : {false, true}) {
-    auto reader = TableReader::open(base::memory_bytes(table, name));
+    auto reader = TableReader::open({base::memory_bytes(table, name), {}});
     if (!reader) return reader.error();
     const SacctRows rows(*reader);
     reader->continues_row = [&rows](auto row, auto line) { return rows.continues(row, line); };

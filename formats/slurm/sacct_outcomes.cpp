@@ -306,7 +306,7 @@ std::string counts_text(const validator::evidence::Sign& sign,
 }
 
 core::Result<SacctOutcomes> read_sacct_outcomes(base::TextSource text) {
-  auto table = TableReader::open(std::move(text.bytes));
+  auto table = TableReader::open(std::move(text));
   if (!table) return table.error();
   return OutcomeReader(*table).read();
 }

@@ -129,6 +129,8 @@ bool SacctRows::realign(std::vector<std::string_view>& fields) const {
 core::Result<void> read_sacct_rows(TableReader& table, bool strict, RepairCounts& repairs,
                                    const std::function<core::Result<void>()>& read_row) {
   const SacctRows rows(table);
+  table.expect_times({table.column({"Submit"}), table.column({"Eligible"}), table.column({"Start"}),
+                      table.column({"End"})});
   const char separator = table.separator();
   const bool is_unquoted =
       separator != ',' && separator != TableReader::fixed_width && !table.has_quoted_header();

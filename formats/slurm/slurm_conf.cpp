@@ -331,14 +331,14 @@ class ConfReader {
 };
 
 bool is_node_table(std::string_view head) {
+  for (std::size_t title = title_lines(head); title > 0; --title) base::take_until(head, '\n');
   const std::string header = base::lower_case(base::take_until(head, '\n'));
-  return header.find("cpu_milli") != std::string::npos &&
-         header.find("memory_mib") != std::string::npos;
+  return header.contains("cpu_milli") && header.contains("memory_mib");
 }
 
 /// Nodes of equal hardware become neighbours.
 Result<std::vector<ConfLine>> lines_of_node_table(base::TextSource text) {
-  auto table = TableReader::open(std::move(text.bytes));
+  auto table = TableReader::open(std::move(text));
   if (!table) return table.error();
   const auto field = [&](std::string_view name) {
     return std::string((*table)[table->column({name})]);

@@ -88,6 +88,8 @@ class CsvJobReader {
 
   Result<LoggedJobs> read() {
     const std::size_t gpu_share = table_.column({"gpu_milli"});
+    table_.expect_times({column_of(&CsvColumns::submit), column_of(&CsvColumns::start),
+                         column_of(&CsvColumns::end)});
     for (auto more = table_.next(); !more || *more; more = table_.next()) {
       if (!more) return more.error();
       if (auto whole = table_.check_width(); !whole) return whole.error();
@@ -102,12 +104,6 @@ class CsvJobReader {
     }
     drop_repeated_rows();
     if (!has_raw_limits_ && has_limits_in_minutes()) read_limits_as_minutes();
-    if (has_serial_dates()) {
-      return table_.error(
-          fmt::format("{} seems to hold a spreadsheet's dates, which count days",
-                      base::in_quotes(table_.header()[column_of(&CsvColumns::submit)])),
-          "save the times as YYYY-MM-DD HH:MM:SS, or as seconds from the first submission");
-    }
     // As in the Helios and Acme traces. Otherwise the numbers are names of queues.
     if (may_have_waits_as_queue_ && 2 * waits_as_queue_ > log_.jobs.size()) drop_partitions();
     note_unused_columns(gpu_share);
@@ -127,18 +123,6 @@ class CsvJobReader {
     if (unused.empty()) return;
     log_.cautions.push_back("these columns are ignored (see --columns): " +
                             column_list(std::move(unused)));
-  }
-
-  /// Whether all submissions, as days from 1900, lie in the years 1995 to 2050, and most have
-  /// decimals.
-  [[nodiscard]] bool has_serial_dates() const {
-    std::size_t with_decimals = 0;
-    for (const LoggedJob& job : log_.jobs) {
-      if (job.submit < core::at_seconds(34'700) || job.submit > core::at_seconds(54'800))
-        return false;
-      if (job.submit.time_since_epoch() % core::seconds(1) != core::Duration{}) ++with_decimals;
-    }
-    return 2 * with_decimals >= log_.jobs.size() && with_decimals != 0;
   }
 
   /// As in Slurm's tables. Taken as seconds, many limits are far below the run times. Taken as
@@ -240,8 +224,6 @@ class CsvJobReader {
   void read_row(bool shares_gpu) {
     // Different jobs can share a name and all times.
     const bool has_ids = column_of(&CsvColumns::id) != name_column_;
-    if (has_ids && base::same_letters(text_of(&CsvColumns::id), "total"))
-      return log_.repairs.add("row of totals: left out", table_.line());
     const auto submit = value_of(&CsvColumns::submit, parse_timestamp);
     const auto start = value_of(&CsvColumns::start, parse_timestamp);
     const auto end = value_of(&CsvColumns::end, parse_timestamp);

@@ -213,19 +213,19 @@ bool lets_jobs_finish(std::string_view state) {
   return name.starts_with("drain") || name.starts_with("drng") || name.starts_with("maint");
 }
 
-core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> source,
-                                              const OutageContext& context) {
+core::Result<core::FailureTrace> read_outages(base::TextSource text, const OutageContext& context) {
   const core::Error unknown = core::make_error(
       core::ErrorCode::corrupt, "the file is neither an outage list nor LANL failure data",
       fmt::format("an outage list starts with the header {}", plain_header),
-      {source->name(), 1, 0});
-  auto table = TableReader::open(std::move(source));
+      {text.bytes->name(), 1, 0});
+  auto table = TableReader::open(std::move(text));
   if (!table) return table.error().where.line == 0 ? unknown : table.error();
   const std::size_t node_column = table->column({"node", "NodeName"});
   const std::size_t down_column = table->column({"down_s", "down", "TimeStart", "start"});
   const std::size_t up_column = table->column({"up_s", "up", "TimeEnd", "end"});
   const std::size_t state_column = table->column({"State"});
   if (std::max({node_column, down_column, up_column}) == TableReader::absent) return unknown;
+  table->expect_times({down_column, up_column});
   std::vector<core::Outage> outages;
   std::uint32_t nodes = 0;
   std::vector<std::string> unknown_nodes;
@@ -283,7 +283,7 @@ core::Result<core::FailureTrace> read_failures(std::unique_ptr<base::ByteSource>
   auto text = base::open_text(std::move(source));
   if (!text) return text.error();
   if (text->head.find(lanl_header) == std::string::npos)
-    return read_outages(std::move(text->bytes), context);
+    return read_outages(std::move(*text), context);
   return TraceReader(std::move(text->bytes), system).read();
 }
 

@@ -102,7 +102,7 @@ Result<LoggedJobs> read_job_log(base::TextSource text, const WorkloadOptions& op
   if (!is_sacct && base::is_digit(first.front()) && first.find('|') != first.npos) {
     return foreign_format(file, "like the output of sacct, but has no header", sacct_advice);
   }
-  auto table = TableReader::open(std::move(text.bytes), lines_above);
+  auto table = TableReader::open(std::move(text));
   if (!table) return table.error();
   if (table->header().size() < 2) {
     return foreign_format(file, "in an unknown format: no job line found",
@@ -121,14 +121,15 @@ Result<LoggedJobs> read_job_log(base::TextSource text, const WorkloadOptions& op
 
 Result<WorkloadFile> read_workload(base::TextSource text, const WorkloadOptions& options) {
   const std::string file = text.bytes->name();
-  const std::size_t lines_above =
-      first_content_line(text.head).starts_with('{') ? 0 : lines_above_job_header(text.head);
-  if (lines_above == 0 && is_swf(text.head) && text.head.find("ustar") != 257) {
+  const bool is_json = first_content_line(text.head).starts_with('{');
+  if ((is_json || lines_above_job_header(text.head) == 0) && is_swf(text.head) &&
+      text.head.find("ustar") != 257) {
     auto workload = read_swf(*text.bytes, options.swf);
     if (!workload) return workload.error();
     return WorkloadFile{std::move(*workload), nullptr};
   }
   const std::string head = text.head;
+  const std::size_t lines_above = is_json ? 0 : lines_above_header(head);
   auto log = read_job_log(std::move(text), options, lines_above);
   if (!log) return log.error();
   std::string_view above = head;

@@ -226,8 +226,9 @@ class SavedForms(InputTest):
     def test_array_tasks_with_one_id_in_joined_csv_files(self):
         header = "job_id,submit,run_time,cpus\n"
         rows = "7,0,60,1\n7,0,60,1\n7,0,90,1\n8,5,60,1\n"
-        for more in ("", rows, header + rows, "Total,5,270,4\n"):
+        for more in ("", rows, header + rows):
             self.assertEqual(self.read(header + rows + more)["jobs"], 4, more)
+        self.refuses(header + rows + "Total,5,270,4\n", ["jobs:6", "totals"])
         self.assertEqual(self.read(header + "7,0,60,1\n" * 2 + "8,5,60,1\n")["jobs"], 2)
 
     def test_a_start_of_zero_means_never(self):
@@ -363,6 +364,15 @@ class OtherWorkloads(InputTest):
     def test_dates_of_a_spreadsheet_are_refused(self):
         for date, says in (("45663.3333", "spreadsheet"), ("1/6/2025 8:00", "YYYY-MM-DD")):
             self.refuses(f"submit,run_time,cpus\n{date},60,4\n", says)
+
+    def test_titles_totals_and_dates_are_treated_alike_in_csv_and_sacct(self):
+        for header, rest in (("id|submit|run_time|cpus", "60|4"),
+                             ("JobID|Submit|Elapsed|NCPUS|JobName", "00:01:00|4|a")):
+            text = f"Jobs of May\n\n{header}\n1|12/5/2025 23:00|{rest}\n2|13/5/2025 0:30|{rest}\n"
+            self.read(text)
+            self.assertEqual([row[0] for row in self.jobs().values()], [0, 5400])
+            self.refuses(text + "Total|||8" + "|" * (header.count("|") - 3), ["jobs:6", "totals"])
+            self.refuses(text.replace("13/5", "11/5"), ["jobs:4", "the day or the month"])
 
     def test_a_column_queue_that_holds_the_wait_names_no_partitions(self):
         for queue, partition in (("17", ""), ("3", "3")):

@@ -77,7 +77,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       text_of("ClusterName=lab\nNodeName=n[1-4] CPUs=4\nPartitionName=p Nodes=ALL\n"), {});
   require(site.has_value());
   for (const auto read_table : {formats::read_associations, formats::read_qos}) {
-    auto table = formats::TableReader::open(base::memory_bytes(bytes, "fuzz.txt"));
+    auto table = formats::TableReader::open(text_of(bytes));
     if (succeeded(table)) succeeded(read_table(*table, *site));
   }
   const auto reservations = formats::read_reservations(text_of(bytes), *site);

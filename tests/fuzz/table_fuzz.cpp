@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <cstdlib>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "formats/job/table_tasks.hpp"
 #include "formats/job/task_names.hpp"
+#include "formats/records/table_layout.hpp"
 
 namespace {
 
@@ -42,7 +45,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   std::string quoted = "sep=,\n" + quoted_line(table->header);
+  SummaryRows summaries;
   for (const StrictTable::Row& row : table->rows) {
+    // Quotes mark such a row as data only below a header without quotes.
+    if (summaries.add(std::vector<std::string_view>(row.cells.begin(), row.cells.end()), 0))
+      return 0;
     require(row.cells.size() == table->header.cells.size());
     quoted += quoted_line(row);
   }
