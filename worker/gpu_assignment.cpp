@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -15,10 +16,12 @@
 
 #include "base/os/read_file.hpp"
 #include "base/os/run_program.hpp"
+#include "base/text/characters.hpp"
 #include "base/text/values.hpp"
 #include "core/model/gpu_variables.hpp"
 #include "core/policy_component.hpp"
 #include "formats/hardware/gpu_devices.hpp"
+#include "formats/hardware/gpu_driver_files.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -46,6 +49,12 @@ std::vector<std::string> prepared_gpu_devices() {
   return formats::gpu_device_files();
 }
 
+/// An index, a tile such as `0.1`, or a UUID. Drivers take `-1` or `NoDevFiles` for no card.
+bool selects_card(std::string_view selector) {
+  return (!selector.empty() && base::is_digit(selector.front())) || selector.starts_with("GPU-") ||
+         selector.starts_with("MIG-");
+}
+
 std::vector<GpuCard> cards_to_choose_from(const std::vector<std::string>& devices,
                                           const std::string* selectors) {
   const std::vector<std::string> files = formats::gpu_cards_among(devices);
@@ -56,7 +65,7 @@ std::vector<GpuCard> cards_to_choose_from(const std::vector<std::string>& device
   }
   for (const std::string_view selector : core::split(*selectors, ',')) {
     const auto index = base::parse_integer(selector);
-    if (selector.empty() || (index && (*index < 0 || *index >= std::ssize(files)))) continue;
+    if (!selects_card(selector) || (index && *index >= std::ssize(files))) continue;
     const std::string name =
         index ? fs::path(files[static_cast<std::size_t>(*index)]).filename().string()
               : std::string(selector);
@@ -126,12 +135,46 @@ Result<std::vector<GpuCard>> lock_cards(const std::vector<GpuCard>& cards,
       "a GPU cannot check itself: add a machine with GPUs, or run the job with one replica");
 }
 
-Result<void> check_gpu_access(const std::vector<std::string>& devices) {
-  for (const std::string& device : devices) {
-    const bool is_needed = device.ends_with("/kfd") || device.ends_with("/nvidiactl");
-    if (!is_needed || ::access(device.c_str(), R_OK | W_OK) == 0) continue;
-    return core::make_error(core::ErrorCode::unsupported, "this user may not open " + device,
-                            "add the user to the device's group, usually 'render' or 'video'");
+/// Under root a job runs as `nobody`, with the groups of its devices other than root's.
+bool can_job_open(const std::string& device) {
+  if (::geteuid() != 0) return ::access(device.c_str(), R_OK | W_OK) == 0;
+  struct stat status {};
+  return ::stat(device.c_str(), &status) == 0 &&
+         (status.st_mode & (status.st_gid == 0 ? S_IWOTH : S_IWOTH | S_IWGRP)) != 0;
+}
+
+/// Programs such as PyTorch fall back to the CPU if any part of the driver is missing.
+Result<void> check_gpus_are_usable(const protocol::ReplicaTask& task, const GpuAssignment& own) {
+  const auto unusable = [](const std::string& cause, std::string hint) {
+    return core::make_error(core::ErrorCode::unsupported, "the job needs a GPU, but " + cause,
+                            std::move(hint));
+  };
+  std::vector<std::string> needed = formats::gpu_cards_among(own.devices);
+  if (needed.empty()) {
+    return unusable("this machine has no device file of one",
+                    "load the GPU's driver, or remove 'gpus' from the node's description");
+  }
+  const bool is_nvidia = needed.front().starts_with("/dev/nvidia");
+  // Slurm and the machine's owner may close the cards that are not selected.
+  if (!own.environment.empty() && std::ranges::any_of(needed, can_job_open)) needed.clear();
+  if (is_nvidia) needed.insert(needed.end(), {"/dev/nvidiactl", "/dev/nvidia-uvm"});
+  if (!is_nvidia && std::ranges::contains(own.devices, "/dev/kfd")) needed.emplace_back("/dev/kfd");
+  for (const std::string& device : needed) {
+    if (!std::ranges::contains(own.devices, device))
+      return unusable(device + " is missing", "run 'nvidia-modprobe -u -c=0' as root");
+    if (!can_job_open(device)) {
+      return unusable("it may not open " + device,
+                      "add the user to the device's group, usually 'render' or 'video'");
+    }
+  }
+  if (!own.environment.empty() && !selects_card(own.environment.front().second)) {
+    return unusable(own.environment.front().first + " selects none on this machine",
+                    "unset the variable, or list cards in it");
+  }
+  if (is_nvidia && !task.container.empty() &&
+      !formats::gpu_driver_files().libraries.contains("libcuda.so.1")) {
+    return unusable("this machine has no libcuda.so.1 for its container",
+                    "install the libraries of NVIDIA's driver");
   }
   return {};
 }
@@ -147,8 +190,12 @@ Result<GpuAssignment> assign_gpus(const protocol::ReplicaTask& task, const Repli
     // NOLINTNEXTLINE(concurrency-mt-unsafe): an executor has one thread.
     if (const char* const value = std::getenv(name)) own.environment.emplace_back(name, value);
   }
-  if (task.has_gpus_assigned || formats::gpu_cards_among(own.devices).empty()) return own;
-  if (auto open = check_gpu_access(own.devices); !open) return open.error();
+  if (task.has_gpus_assigned) {
+    if (auto usable = check_gpus_are_usable(task, own); !usable) return usable.error();
+    return own;
+  }
+  if (formats::gpu_cards_among(own.devices).empty())
+    return check_gpus_are_usable(task, own).error();
   own.environment.resize(std::min<std::size_t>(own.environment.size(), 1));
   std::string* const selectors = own.environment.empty() ? nullptr : &own.environment[0].second;
   const std::vector<GpuCard> cards = cards_to_choose_from(own.devices, selectors);
@@ -171,6 +218,7 @@ Result<GpuAssignment> assign_gpus(const protocol::ReplicaTask& task, const Repli
     if (!card.device.empty()) own.devices.push_back(card.device);
   }
   if (selectors != nullptr) *selectors = selected;
+  if (auto usable = check_gpus_are_usable(task, own); !usable) return usable.error();
   if (auto written = write_record(folder.file(gpu_record), names); !written) return written.error();
   return own;
 }

@@ -20,10 +20,9 @@ struct GpuAssignment {
 };
 
 /// Chooses GPUs that no other replica of the job has used, and waits until they are free. If one of
-/// `core::gpu_variables` is set, it chooses among those. Slurm's choice is passed on unchanged, as
-/// is the request on a machine without GPUs.
+/// `core::gpu_variables` is set, it chooses among those. Slurm's choice is passed on unchanged.
 ///
-/// Errors: `unsupported` if the machine has too few, or this user may not open them; `conflict` if
+/// Errors: `unsupported` if the machine has too few, or the job could not use them; `conflict` if
 /// it is cancelled; `io`.
 core::Result<GpuAssignment> assign_gpus(const protocol::ReplicaTask& task,
                                         const ReplicaFolder& folder,

@@ -153,7 +153,10 @@ Json resources_of_job(const SlurmJob& job) {
   Json resources{{"cores", cores}};
   if (memory_mib != 0) resources["memory"] = std::to_string(memory_mib) + " MiB";
   const std::uint64_t gpus = number_of_text(job.variable("SLURM_GPUS_ON_NODE"));
-  if (gpus != 0) resources["gpus"] = gpus;
+  // Slurm does not count a share of a card there.
+  const bool shares_gpu = !job.variable("SLURM_SHARDS_ON_NODE").empty() ||
+                          !job.variable("CUDA_MPS_ACTIVE_THREAD_PERCENTAGE").empty();
+  if (gpus != 0 || shares_gpu) resources["gpus"] = std::max<std::uint64_t>(gpus, 1);
   return resources;
 }
 

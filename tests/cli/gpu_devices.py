@@ -102,6 +102,40 @@ class Gpus(DaemonTest):
                       self.nexa("job", "verdict", job).stdout)
         self.assertNotIn("quarantined", self.succeeds("node", "list"))
 
+    def assert_never_runs(self, cause, **more):
+        job = self.submit_script("echo ran", **more)
+        self.assertEqual(self.wait_for([job])[job], "failed")
+        self.assertIn(cause, self.nexa("job", "verdict", job).stdout)
+        self.assertNotIn("ran\n", [log.read_text() for log in self.state.glob("jobs/*/*/stderr")])
+
+    def test_a_job_does_not_run_without_a_card(self):
+        self.start_daemon()
+        self.assert_never_runs("the job needs a GPU, but this machine has no device file")
+        self.assertNotIn("quarantined", self.succeeds("node", "list"))
+
+    def test_a_job_does_not_run_with_a_part_of_the_driver(self):
+        self.devices("nvidia{0,1} nvidiactl")
+        self.start_daemon()
+        self.assert_never_runs("/dev/nvidia-uvm is missing")
+
+    def test_a_job_does_not_run_with_cards_that_it_cannot_open(self):
+        self.devices("nvidiactl nvidia-uvm")
+        self.devices("nvidia{0,1}", 660)
+        self.start_daemon()
+        self.assert_never_runs("may not open /dev/nvidia")
+
+    def test_a_job_does_not_run_if_the_owner_selects_no_card(self):
+        self.devices("nvidia{0,1} nvidiactl nvidia-uvm")
+        self.environment["CUDA_VISIBLE_DEVICES"] = "NoDevFiles"
+        self.start_daemon()
+        self.assert_never_runs("this machine has 0 of 0")
+
+    @unittest.skipIf(Path("/proc/driver/nvidia").exists(), "this machine has the driver")
+    def test_an_image_does_not_run_without_the_libraries_of_the_driver(self):
+        self.devices("nvidia{0,1} nvidiactl nvidia-uvm")
+        self.start_daemon()
+        self.assert_never_runs("no libcuda.so.1", container=IMAGE)
+
     def test_the_owner_chooses_the_cards(self):
         self.devices("nvidia{0,1,2} nvidiactl nvidia-uvm")
         self.environment["CUDA_VISIBLE_DEVICES"] = "2,MIG-7f3a"
@@ -137,6 +171,13 @@ class Gpus(DaemonTest):
         script = "LD_PRELOAD=libcuda.so.1 nvidia-smi; echo $NVIDIA_VISIBLE_DEVICES $LD_LIBRARY_PATH"
         for seen in self.printed(self.submit_script(script, container=IMAGE)):
             self.assertTrue(re.fullmatch(r"580.1\nvoid /usr/local/nvidia/lib:\S+", seen), seen)
+
+    def test_a_pipe_never_hides_a_failure_in_an_image_without_bash(self):
+        self.start_daemon()
+        jobs = [self.submit(json.dumps({"name": "sh", "script": script, "outputs": ["out"],
+                                        "container": IMAGE}))
+                for script in ("false || echo > out", "false | echo > out")]
+        self.assertEqual(self.wait_for(jobs), dict(zip(jobs, ("accepted", "failed"))))
 
     def test_a_job_reads_all_of_its_image(self):
         self.start_daemon()

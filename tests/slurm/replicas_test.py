@@ -186,14 +186,14 @@ class Outcomes(ReplicasTest):
                             "-rawin", "-in", "signed", "-sigfile", "signature"], check=True,
                            cwd=self.folder, capture_output=True)
 
-    def test_slurm_hears_the_wishes_of_a_job_and_says_which_gpus_it_has(self):
-        number = self.submit(job('test "$CUDA_VISIBLE_DEVICES" = 0; seq 1000 > out.txt',
-                                 tier="consumer_gpu", slurm={"account": "physics"},
+    def test_slurm_hears_the_wishes_of_a_job_whose_gpu_must_be_real(self):
+        number = self.submit(job(tier="consumer_gpu", slurm={"account": "physics"},
                                  resources={"cores": 1, "memory": "64 MiB", "gpus": 1}))
-        verdict, _ = self.verdict(number)
-        self.assertEqual(verdict["outcome"], "accepted", verdict)
-        accounts = self.slurm("squeue", "--noheader", "--states=all", "--format=%j %a")
-        self.assertIn(f"nexa-{number}.1 physics", accounts.splitlines())
+        # The GPUs of this cluster are other character devices.
+        wait_until(lambda: "the job needs a GPU" in self.succeeds("job", "show", number, "--json"))
+        jobs = self.slurm("squeue", "--noheader", "--states=all", "--format=%j %a %b")
+        self.assertRegex(jobs, f"nexa-{number}.1 physics .*gpu:1")
+        self.nexa("cancel", number)
 
     @unittest.skipIf(containers.PROBLEM, containers.PROBLEM)
     def test_a_job_in_a_container_sees_its_image(self):
