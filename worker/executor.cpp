@@ -35,6 +35,7 @@
 #include "worker/failed_files.hpp"
 #include "worker/gpu_assignment.hpp"
 #include "worker/native_replica.hpp"
+#include "worker/output_paths.hpp"
 #include "worker/replica_failure.hpp"
 #include "worker/replica_fault.hpp"
 #include "worker/replica_folder.hpp"
@@ -275,9 +276,7 @@ class Executor {
         }
         continue;
       }
-      const auto paths = formats::job::is_glob(output.path)
-                             ? formats::job::expand_glob(work, output.path)
-                             : std::vector{output.path};
+      const auto paths = paths_of_output(task_, output, work);
       if (!paths) return failure_of_outputs(paths.error(), outputs);
       if (paths->empty() && !output.optional) return failure_of_missing_output(output.path);
       declared.insert(paths->begin(), paths->end());

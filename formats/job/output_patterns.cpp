@@ -37,10 +37,12 @@ class GlobMatcher {
   [[nodiscard]] Positions start() const { return closure({0}); }
   [[nodiscard]] bool is_match(const Positions& at) const { return at.contains(segments_.size()); }
 
-  [[nodiscard]] Positions step(const Positions& at, const std::string& name) const {
+  /// As in a shell, `**` does not lead through a link.
+  [[nodiscard]] Positions step(const Positions& at, const std::string& name,
+                               bool is_link = false) const {
     Positions next;
     for (const std::size_t i : at) {
-      if (i == segments_.size()) continue;
+      if (i == segments_.size() || (is_link && segments_[i] == "**")) continue;
       if (::fnmatch(segments_[i].c_str(), name.c_str(), FNM_PERIOD) != 0) continue;
       next.insert(segments_[i] == "**" ? i : i + 1);
     }
@@ -63,6 +65,15 @@ bool exists_unfollowed(const std::string& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
 }
 
+/// A job chooses the target, so nothing outside the link's directory is examined.
+bool may_lead_to_directory(const std::filesystem::path& link, const std::set<std::string>& files) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  const fs::path target = fs::read_symlink(link, ignored).lexically_normal();
+  if (target.has_parent_path()) return !files.contains(target);
+  return !fs::is_regular_file(fs::symlink_status(link.parent_path() / target, ignored));
+}
+
 }  // namespace
 
 bool is_glob(std::string_view path) {
@@ -78,7 +89,8 @@ bool glob_matches(std::string_view pattern, std::string_view name) {
 }
 
 core::Result<std::vector<std::string>> expand_glob(const std::string& directory,
-                                                   const std::string& pattern) {
+                                                   const std::string& pattern,
+                                                   const std::set<std::string>& files) {
   namespace fs = std::filesystem;
   constexpr std::size_t longest_path = 2048;  // `copy_tree` refuses longer ones
   std::set<std::string> found;
@@ -94,12 +106,13 @@ core::Result<std::vector<std::string>> expand_glob(const std::string& directory,
     if (error == std::errc::no_such_file_or_directory) continue;
     for (; !error && entry != fs::directory_iterator(); entry.increment(error)) {
       const std::string name = entry->path().filename().string();
-      GlobMatcher::Positions next = matcher.step(at, name);
-      if (next.empty()) continue;
       std::error_code ignored;
       const fs::file_type type = entry->symlink_status(ignored).type();
-      if (type != fs::file_type::regular && type != fs::file_type::directory) continue;
-      if (matcher.is_match(next)) {
+      const bool is_link = type == fs::file_type::symlink;
+      if (type != fs::file_type::regular && type != fs::file_type::directory && !is_link) continue;
+      GlobMatcher::Positions next = matcher.step(at, name, is_link);
+      if (next.empty()) continue;
+      if (matcher.is_match(next) || (is_link && may_lead_to_directory(entry->path(), files))) {
         found.insert(prefix + name);
       } else if (type == fs::file_type::directory && prefix.size() < longest_path) {
         pending.emplace_back(prefix + name + '/', std::move(next));

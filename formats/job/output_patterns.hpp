@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,10 +24,13 @@ bool is_glob(std::string_view path);
 /// Whether the whole relative path `name` matches the pattern.
 bool glob_matches(std::string_view pattern, std::string_view name);
 
-/// The existing paths below `directory` that a glob pattern matches, sorted. Wildcards neither
-/// match nor follow symbolic links, and a matching directory is not searched further. Errors: `io`.
+/// The existing paths below `directory` that a glob pattern matches, sorted. A matching directory
+/// is not searched further. Symbolic links match, and are not followed. A link through which a
+/// shell would look for matches is therefore returned itself, unless it leads to a file: to one of
+/// `files`, which are absolute paths as the job sees them, or to one beside it. Errors: `io`.
 core::Result<std::vector<std::string>> expand_glob(const std::string& directory,
-                                                   const std::string& pattern);
+                                                   const std::string& pattern,
+                                                   const std::set<std::string>& files = {});
 
 /// The entry of `outputs` that applies to a path.
 struct OutputMatch {

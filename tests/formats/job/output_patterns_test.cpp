@@ -37,7 +37,7 @@ TEST(OutputPatterns, DoNotBacktrack) {
   EXPECT_TRUE(job::glob_matches(pattern + "b", name + "b"));
 }
 
-TEST(OutputPatterns, ExpandToFilesAndDirectoriesButNotLinks) {
+TEST(OutputPatterns, ExpandToFilesDirectoriesAndLinksWithoutFollowingThem) {
   const base::testing::Scratch work;
   std::filesystem::create_directories(work.file("run1/deep"));
   for (const char* name : {"b.csv", "a.csv", "a[1].txt", "run1/deep/c.csv"}) {
@@ -45,9 +45,10 @@ TEST(OutputPatterns, ExpandToFilesAndDirectoriesButNotLinks) {
   }
   std::filesystem::create_symlink("a.csv", work.file("link.csv"));
   std::filesystem::create_symlink("run1", work.file("run2"));
-  EXPECT_EQ(*job::expand_glob(work.path(), "*.csv"), (Names{"a.csv", "b.csv"}));
+  EXPECT_EQ(*job::expand_glob(work.path(), "*.csv"), (Names{"a.csv", "b.csv", "link.csv"}));
   EXPECT_EQ(*job::expand_glob(work.path(), "**/c.csv"), Names{"run1/deep/c.csv"});
-  EXPECT_EQ(*job::expand_glob(work.path(), "run?"), Names{"run1"});
+  EXPECT_EQ(*job::expand_glob(work.path(), "run?"), (Names{"run1", "run2"}));
+  EXPECT_EQ(*job::expand_glob(work.path(), "*/deep"), (Names{"run1/deep", "run2"}));
   EXPECT_EQ(*job::expand_glob(work.path(), "a[1].txt"), Names{"a[1].txt"});
   EXPECT_EQ(*job::expand_glob(work.path(), "*.png"), Names{});
   EXPECT_FALSE(job::hash_job_outputs(work.path(), {{.path = "*.png"}}, 100));
