@@ -24,7 +24,8 @@ BUILD = ROOT / "build/tidy"
 OUTSIDE_PRODUCT = ("tests/", "bench/")
 # These define functions of the same name in several files, such as main, or Slurm's macros.
 CHECKED_ALONE = ("bench/", "tests/fuzz/", "tuner/mpi/", "plugins/slurm/plugins/",
-                 "plugins/slurm/scheduling/controller_", "isolation/readings/preload/")
+                 "plugins/slurm/scheduling/controller_", "isolation/readings/preload/",
+                 "isolation/sandbox/pipes/")
 
 
 def compile_flags() -> dict[str, list[str]]:

@@ -1,16 +1,20 @@
 include(embed)
 
-nexa_module(isolation DEPENDS core base formats EXCEPT readings/preload
+nexa_module(isolation DEPENDS core base formats EXCEPT readings/preload sandbox/pipes
   LIBRARIES nlohmann_json::nlohmann_json fmt::fmt nexa::re2 nexa::seccomp Threads::Threads)
 
-# Users' programs load this library, so it gets no sanitizer and no runtime. nexad embeds it.
+# Users' programs load these libraries, so they get no sanitizer and no runtime. nexad embeds them.
 file(GLOB sources CONFIGURE_DEPENDS "readings/preload/*.cpp")
 add_library(nexa-readings MODULE ${sources})
-target_include_directories(nexa-readings PRIVATE "${PROJECT_SOURCE_DIR}")
-target_compile_options(nexa-readings PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics
-  -fvisibility=hidden -ftls-model=initial-exec -U_FORTIFY_SOURCE -Wp,-U_GLIBCXX_ASSERTIONS
-  -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wold-style-cast)
-target_link_options(nexa-readings PRIVATE -nostdlib -s LINKER:-z,now LINKER:--no-as-needed)
-# Before glibc 2.34, dlsym and threads are not in the C library.
+add_library(nexa-pipes MODULE sandbox/pipes/pipe_status.cpp)
+foreach(library nexa-readings nexa-pipes)
+  target_include_directories(${library} PRIVATE "${PROJECT_SOURCE_DIR}")
+  target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics
+    -fvisibility=hidden -ftls-model=initial-exec -U_FORTIFY_SOURCE -Wp,-U_GLIBCXX_ASSERTIONS
+    -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wold-style-cast)
+  target_link_options(${library} PRIVATE -nostdlib -s LINKER:-z,now LINKER:--no-as-needed)
+endforeach()
+# Before glibc 2.34, dlsym and threads are not in the C library. bash itself links libdl.
 target_link_libraries(nexa-readings PRIVATE -l:libdl.so.2 -l:libpthread.so.0 gcc)
+nexa_embed(nexa_isolation nexa-pipes pipe_library)
 nexa_embed(nexa_isolation nexa-readings readings_library)

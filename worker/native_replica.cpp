@@ -15,7 +15,6 @@
 #include "base/text/plain_text.hpp"
 #include "base/tree/packed_directory.hpp"
 #include "base/tree/tree_copy.hpp"
-#include "formats/job/output_patterns.hpp"
 #include "isolation/native/capture.hpp"
 #include "isolation/native/file_list.hpp"
 #include "isolation/native/job_scratch.hpp"
@@ -25,11 +24,13 @@
 #include "isolation/native/records.hpp"
 #include "isolation/native/script_text.hpp"
 #include "isolation/native/snapshot.hpp"
+#include "isolation/sandbox/job_defaults.hpp"
 #include "isolation/sandbox/job_log.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/native_queries.hpp"
 #include "worker/native_script.hpp"
 #include "worker/native_user.hpp"
+#include "worker/output_paths.hpp"
 #include "worker/replica_failure.hpp"
 #include "worker/replica_recording.hpp"
 #include "worker/task_prolog.hpp"
@@ -288,8 +289,9 @@ class NativeReplica {
       if (!done) return done;
     }
     if (task_.script.empty()) return {};
-    const std::string first = task_.script.starts_with("#!") ? "" : "#!/bin/bash -eu\n";
-    const auto written = base::write_file(to + native_script_name, first + task_.script);
+    if (auto done = base::write_file(to + native_library_name, isolation::pipe_library); !done)
+      return done;
+    const auto written = base::write_file(to + native_script_name, task_.script);
     ::chmod((to + native_script_name).c_str(), S_IRWXU);
     return written;
   }
@@ -338,9 +340,7 @@ class NativeReplica {
     const std::string work = stage().work(view_.replica);
     std::vector<std::string> paths;
     for (const protocol::TaskOutput& output : task_.outputs) {
-      const auto found = formats::job::is_glob(output.path)
-                             ? formats::job::expand_glob(work, output.path)
-                             : std::vector{output.path};
+      const auto found = paths_of_output(task_, output, work);
       if (!found) return found.error();
       paths.insert(paths.end(), found->begin(), found->end());
     }

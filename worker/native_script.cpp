@@ -28,6 +28,7 @@
 #include "isolation/native/mount_pins.hpp"
 #include "isolation/native/records.hpp"
 #include "isolation/readings/recording.hpp"
+#include "isolation/sandbox/job_defaults.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/task_prolog.hpp"
 
@@ -171,7 +172,11 @@ class NativeScript {
 
   [[noreturn]] void execute(const Variables& variables) const {
     std::vector<std::string> words = run_.task.command;
-    if (words.empty()) words = {std::string(native::input_path) + '/' + native_script_name};
+    if (words.empty()) {
+      const std::string input = std::string(native::input_path) + '/';
+      words = isolation::script_command(run_.task.script, input + native_script_name,
+                                        input + native_library_name);
+    }
     std::vector<char*> arguments;
     for (std::string& word : words) arguments.push_back(word.data());
     arguments.push_back(nullptr);

@@ -10,6 +10,7 @@ namespace nexa::worker {
 
 /// The name of a job file's script among the inputs of its replica.
 inline constexpr const char* native_script_name = ".nexapod-script";
+inline constexpr const char* native_library_name = ".nexapod-pipes.so";
 
 /// One run of a native replica's script, in a view whose copies are prepared.
 struct NativeRun {

@@ -251,9 +251,8 @@ Json verdict_warnings(const Json& findings, const JobRecord& job) {
   if (findings.contains("empty_output")) {
     warnings.push_back({{"code", "empty_output"},
                         {"message", findings["empty_output"]},
-                        {"hint", "a command in a pipeline may have failed; see 'nexa job log " +
-                                     std::to_string(job.id.value) +
-                                     " --stderr', and add 'set -o pipefail' to the script"}});
+                        {"hint", "a command may have failed; see 'nexa job log " +
+                                     std::to_string(job.id.value) + " --stderr'"}});
   }
   for (const ReplicaRecord& replica : job.replicas) {
     if (replica.verdict.state != validator::ReplicaState::valid) continue;

@@ -1,9 +1,7 @@
 # yaml-language-server: $schema=../../schemas/job.schema.json
 name: samtools
 
-# Without pipefail, a failure of 'samtools view' would go unnoticed.
 script: |
-  set -o pipefail
   samtools view -u -F UNMAP /input/reads.sam | samtools sort -o sorted.bam
   samtools index sorted.bam
   samtools idxstats sorted.bam > counts.tsv

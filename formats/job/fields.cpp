@@ -167,7 +167,7 @@ void add_work(JobKeys& table, bool required) {
            "program and its arguments; specify either this or 'script'; default: the command "
            "of the docker:// image")
       .add("script", &Job::script, base::text("text of a script"),
-           "script to run; without a #! line it runs under bash -eu")
+           "script to run; without a #! line it runs under bash -eu -o pipefail")
       .add_optional("container", &Job::container, container_table().codec(),
                     "container that the job runs in; default: none, the job uses the node's /usr")
       .add("software", &Job::software,

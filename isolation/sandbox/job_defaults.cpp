@@ -1,14 +1,28 @@
 #include "isolation/sandbox/job_defaults.hpp"
 
+#include <re2/re2.h>
+
 namespace nexa::isolation {
 namespace {
 
 /// Chooses the shell inside the sandbox, because an image may lack bash. Scripts written for dash
 /// must keep their results, so `echo` expands backslashes where /bin/sh does, and `-e` applies
-/// inside `$(...)`. `pipefail` stays off: it would fail `sort | head` with SIGPIPE.
-constexpr const char* shell_launcher = R"([ -x /bin/bash ] || exec /bin/sh -eu /script
-[ /bin/sh -ef /bin/dash ] && set -- -s || set -- -u
-exec /bin/bash -c "shopt $1 xpg_echo; shopt -s inherit_errexit 2>&-; set -eu; . /script" /script)";
+/// inside `$(...)`. Only the shell loads the library. `$0` is the script, `$1` the library, and
+/// `$2` is empty if the script has no pipes.
+constexpr const char* shell_launcher = R"(if [ -x /bin/bash ]; then
+  [ /bin/sh -ef /bin/dash ] && set -- "$1" -s || set -- "$1" -u
+  set -- "$1" /bin/bash "shopt $2 xpg_echo; shopt -s inherit_errexit 2>&-;"
+elif (set -o pipefail) 2>&-; then
+  set -- "$1" /bin/sh ""
+else
+  [ -n "$2" ] || exec /bin/sh -eu "$0"
+  echo "/bin/sh cannot report a failure in a pipe: add bash, or start the script with #!/bin/sh" >&2
+  exit 2
+fi
+export LD_PRELOAD="${LD_PRELOAD-}:$1"
+exec "$2" -c "$3"' LD_PRELOAD=${LD_PRELOAD%:*}; [ -n "$LD_PRELOAD" ] || unset LD_PRELOAD
+set -eu -o pipefail; . "$0"' "$0"
+)";
 
 }  // namespace
 
@@ -30,9 +44,12 @@ std::vector<std::pair<std::string, std::string>> default_job_environment() {
           {"OMPI_MCA_mpi_yield_when_idle", "true"}};
 }
 
-std::vector<std::string> script_command(const std::string& script) {
-  if (script.starts_with("#!")) return {"/script"};
-  return {"/bin/sh", "-c", shell_launcher};
+std::vector<std::string> script_command(const std::string& script, const std::string& path,
+                                        const std::string& library) {
+  if (script.starts_with("#!")) return {path};
+  static const RE2 single_bar(R"([^|]\|[^|])", RE2::Latin1);
+  return {"/bin/sh", "-c",    shell_launcher,
+          path,      library, RE2::PartialMatch(script, single_bar) ? "pipes" : ""};
 }
 
 }  // namespace nexa::isolation

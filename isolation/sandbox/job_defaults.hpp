@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -9,7 +10,15 @@ namespace nexa::isolation {
 /// The variables that every job starts with, other than PATH. An image and the job override them.
 std::vector<std::pair<std::string, std::string>> default_job_environment();
 
-/// The command that runs `script`, which the sandbox has at `/script`.
-std::vector<std::string> script_command(const std::string& script);
+/// The bytes of the library `pipes/pipe_status.cpp`, and its path in a sandbox. An image is
+/// read-only, so only /dev can take it.
+extern const std::string_view pipe_library;
+inline constexpr const char* pipe_library_path = "/dev/.nexapod-pipes.so";
+
+/// The command that runs the text `script`, given the paths at which the job has it and the
+/// library.
+std::vector<std::string> script_command(const std::string& script,
+                                        const std::string& path = "/script",
+                                        const std::string& library = pipe_library_path);
 
 }  // namespace nexa::isolation

@@ -19,6 +19,7 @@
 
 #include "base/os/posix_file.hpp"
 #include "formats/job/software_rules.hpp"
+#include "isolation/sandbox/job_defaults.hpp"
 #include "isolation/sandbox/job_etc.hpp"
 #include "isolation/sandbox/private_mounts.hpp"
 #include "isolation/sandbox/sandbox_process.hpp"
@@ -174,8 +175,8 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
   }
   constexpr std::uint64_t own_pages = 64;
   const std::uint64_t inputs = plan.inputs.size();
-  const std::uint64_t bytes =
-      trees->copied_bytes + plan.script.size() + (own_pages + inputs) * page_bytes;
+  const std::uint64_t bytes = trees->copied_bytes + plan.script.size() + pipe_library.size() +
+                              (own_pages + inputs) * page_bytes;
   if (auto done = mount_memory(stage.folder_, bytes, own_pages + 2 * inputs + software->size());
       !done) {
     return done.error();
@@ -205,6 +206,9 @@ Result<void> JobStage::build(const StagePlan& plan, const std::vector<int>& inpu
   const std::string script = folder_ + "/script";
   if (!write_public_file(script, plan.script, 0555)) return stage_forbidden("write", errno);
   bindings_.push_back({.source = script, .inside = "/script"});
+  const std::string library = folder_ + "/pipes.so";
+  if (!write_public_file(library, pipe_library, 0555)) return stage_forbidden("write", errno);
+  bindings_.push_back({.source = library, .inside = pipe_library_path});
   return {};
 }
 

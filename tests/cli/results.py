@@ -137,14 +137,14 @@ class Differences(ResultTest):
 
     def test_an_empty_output_beside_an_error_message_gets_a_warning(self):
         for number, filter_ in enumerate(("sort", "gzip"), start=1):
-            done = self.accepted(f"cat nothere | {filter_} > out", "outputs: [out]")
+            done = self.accepted(f"{{ cat nothere || :; }} | {filter_} > out", "outputs: [out]")
             self.assertRegex(done.stderr, "warning: .*'out' is empty.*nothere")
             self.assertEqual(self.job("verdict", number)["warnings"][0]["code"], "empty_output")
         for script in (": > out", "echo note >&2; echo 1 > out"):
             self.assertNotIn("warning", self.accepted(script, "outputs: [out]").stderr)
 
     def test_the_last_error_message_of_an_accepted_job_is_shown(self):
-        done = self.accepted("cat nothere | wc -l > out", "outputs: [out]")
+        done = self.accepted("{ cat nothere || :; } | wc -l > out", "outputs: [out]")
         self.assertRegex(done.stderr, "note: job 1 wrote to standard error: cat: nothere")
         self.assertIn("nothere", self.job("verdict", 1)["stderr_line"])
         self.assertNotIn("standard error", self.accepted("echo 1 > out", "outputs: [out]").stderr)

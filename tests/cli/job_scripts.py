@@ -1,0 +1,87 @@
+"""With default settings, a failure in a pipe fails a script, and no output is silently lost."""
+
+import json
+
+import common
+from daemon_lab import DaemonTest
+
+
+class ScriptTest(DaemonTest):
+    def setUp(self):
+        super().setUp()
+        self.write("data/reads.txt", "reads\n")
+        self.start_daemon()
+
+    def decided(self, script, state, **keys):
+        job = self.submit(json.dumps({"name": "job", "script": script, "outputs": ["out"],
+                                      "time_limit": "1m", **keys}))
+        self.assertEqual(self.wait_for([job])[job], state,
+                         script + self.nexa("job", "verdict", job).stdout)
+        return job
+
+    def result(self, script, **keys):
+        job = self.decided(script, "accepted", **keys)
+        self.succeeds("job", "result", job, "--output", self.folder / f"result-{job}")
+        return self.folder / f"result-{job}"
+
+    def failure(self, script, **keys):
+        return self.nexa("job", "verdict", self.decided(script, "failed", **keys)).stdout
+
+
+class Pipes(ScriptTest):
+    def test_a_command_that_fails_in_a_pipe_fails_the_job(self):
+        for line in ("cat lost | wc -l", "seq 3 | cat - lost | sort", "n=$(cat lost | wc -l)",
+                     "f() { cat lost | head; }; f", "(cat lost | sort)", "eval 'cat lost | sort'",
+                     "{ cat lost; echo 1; } | head -1",
+                     "yes | { head -1; cat lost; } | sort"):
+            with self.subTest(line):
+                self.assertIn("lost: No such file", self.failure(f"{line}\necho 1 > out"))
+
+    def test_a_writer_that_only_got_sigpipe_has_not_failed(self):
+        lines = {"seq 999999 | sort -n | head -1": "1", "yes | cat | head -1": "y",
+                 'x=$(yes a | head -1); echo "$x"': "a", "f() { yes b | cat; }; f | head -1": "b",
+                 "(yes c | head -1)": "c", "while :; do /bin/echo d; done | head -1": "d",
+                 "while :; do echo e; done | head -1": "e",
+                 "if yes | grep -q y; then echo found; else echo missed; fi": "found",
+                 "! yes | grep -q y || echo negated": "negated",
+                 "(shopt -s lastpipe; yes f | read -r x; echo $x)": "f",
+                 "false | cat || echo caught": "caught",
+                 "(set +o pipefail; false | echo lenient)": "lenient",
+                 "echo ${LD_PRELOAD-none}:$#": "none:0"}
+        out = self.result("exec > out\n" + "\n".join(lines)) / "out"
+        self.assertEqual(out.read_text().split(), list(lines.values()))
+
+    def test_sigpipe_elsewhere_is_a_failure(self):
+        for line in ("{0}", "x=$({0})", "echo | {0}"):
+            with self.subTest(line):
+                self.assertIn("141", self.failure(line.format("sh -c 'kill -PIPE $$'") + "\n>out"))
+
+    def test_a_script_keeps_its_interpreter_and_its_libraries(self):
+        self.decided("#!/bin/bash -e\nfalse | cat > out", "accepted")
+        out = self.result("printenv LD_PRELOAD > out", environment={"LD_PRELOAD": "libm.so.6"})
+        self.assertEqual((out / "out").read_text(), "libm.so.6\n")
+
+
+class LinksUnderPatterns(ScriptTest):
+    def test_a_link_to_another_output_is_delivered(self):
+        result = self.result("echo 1 > a.txt; ln -s a.txt latest.txt", outputs=["*.txt"])
+        self.assertEqual((result / "latest.txt").read_text(), "1\n")
+
+    def test_any_other_link_is_named(self):
+        inputs = [str(self.folder / "data"), str(self.folder / "data/reads.txt")]
+        for script, pattern, link in (
+                ("ln -s /input/reads.txt b.txt", "*.txt", "b.txt"),
+                ("ln -s /input/reads.txt run/b.txt", "**/*.txt", "run/b.txt"),
+                ("echo 2 > b.dat; ln -s b.dat b.txt", "*.txt", "b.txt"),
+                ("ln -s /input/data kept", "*/*.txt", "kept")):
+            with self.subTest(script):
+                self.assertRegex(self.failure(f"mkdir run; touch a.txt run/a.txt; {script}",
+                                              outputs=[pattern], inputs=inputs),
+                                 f"{link}'? is a link")
+        result = self.result("mkdir run; touch run/a.txt; ln -s /input/reads.txt .",
+                             outputs=["*/*.txt"], inputs=inputs)
+        self.assertEqual([path.name for path in result.iterdir()], ["run"])
+
+
+if __name__ == "__main__":
+    common.main()
