@@ -486,6 +486,10 @@ paths:
       security: [{token: [read]}]
       parameters:
         - {$ref: "#/components/parameters/job"}
+        - name: with_environment
+          in: query
+          description: Include the values of the job's variables. Needs its submitter's `submit` token
+          schema: {type: boolean}
       responses:
         "200": {$ref: "#/components/responses/File"}
         "206": {$ref: "#/components/responses/File"}
@@ -2517,6 +2521,11 @@ components:
         unpacks: {type: boolean}
         process: {type: string, description: Drawn at random when the agent starts}
         rest: {type: string, description: "paused, hours, in_use or disk"}
+        cached_jobs: {$ref: "#/components/schemas/CachedJobs"}
+    CachedJobs:
+      type: array
+      maxItems: 200
+      items: {type: object, required: [job], properties: {job: {type: integer}}}
     AssignedReplica:
       type: object
       required: [replica, tick]
@@ -2544,6 +2553,8 @@ components:
         earnings: {$ref: "#/components/schemas/Earnings"}
         terms: {$ref: "#/components/schemas/Terms"}
         offer_error: {type: string}
+        purges: {type: integer, description: Changes with each purge}
+        purged_jobs: {$ref: "#/components/schemas/CachedJobs"}
         listed_price: {$ref: "#/components/schemas/Credits"}
         idle: {type: string, description: "Why the node runs nothing, or empty"}
         degraded: {type: string}

@@ -38,6 +38,7 @@ struct JobArguments {
   std::string output;
   std::vector<std::string> files;
   std::string archive;
+  bool with_environment = false;
   std::uint32_t replica = 0;
   bool standard_error = false;
   bool follows = false;
@@ -181,7 +182,8 @@ int fetch_result(protocol::Client& client, const JobArguments& given,
             assurance_lines(written->listing) + partly_verified_text(written->listing);
   }
   if (!given.archive.empty()) {
-    const auto written = write_result_archive(client, given.job, given.archive);
+    const auto written =
+        write_result_archive(client, given.job, given.archive, given.with_environment);
     if (!written) return report_call_error(written.error(), options);
     document["archive"] = given.archive;
     document["signature"] = given.archive + ".minisig";
@@ -317,6 +319,10 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
       ->add_option("--archive", given->archive,
                    "Write a signed archive of files, attestations and receipts")
       ->type_name("FILE.tar");
+  result
+      ->add_flag("--with-environment", given->with_environment,
+                 "Put the values of the job's variables into the archive")
+      ->needs("--archive");
   result->add_option("--replica", given->replica, "Use this replica's outputs, even if unverified")
       ->check(whole_number(1, UINT32_MAX))
       ->excludes("--archive")

@@ -318,11 +318,12 @@ Result<void> write_new_output(const std::string& folder, const std::string& name
 }
 
 Result<Answered> write_result_archive(protocol::Client& client, std::uint32_t job,
-                                      const std::string& file) {
+                                      const std::string& file, bool with_environment) {
   // A file that cannot be written is found before nexad packs anything.
   auto archive = base::AtomicFile::create(file);
   if (!archive) return archive.error();
-  const auto answer = client.call("job.archive", Answered{{"job", job}});
+  const auto answer =
+      client.call("job.archive", Answered{{"job", job}, {"with_environment", with_environment}});
   if (!answer) return answer.error();
   if (auto complete = need(answer->result, {"bytes", "signature"}); !complete) {
     return complete.error();

@@ -50,6 +50,6 @@ core::Result<void> write_new_output(const std::string& folder, const std::string
 /// Writes the archive of a job's result to a file, and its signature to `<file>.minisig`.
 /// Returns nexad's response.
 core::Result<Answered> write_result_archive(protocol::Client& client, std::uint32_t job,
-                                            const std::string& file);
+                                            const std::string& file, bool with_environment = false);
 
 }  // namespace nexa::cli

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <fcntl.h>
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -172,8 +173,14 @@ Result<void> copy_state(const Answered& plan, const BackupArguments& given,
   const std::string jobs = real_path_of(from + "jobs") + '/';
   const std::string packs = real_path_of(from + "packed") + '/';
   const auto next_job = static_cast<std::int64_t>(number_in(plan, "next_job").value_or(0));
+  // A replica's instructions have the values of its job's variables.
+  const auto is_task = [&](const std::string& path) {
+    return path.starts_with(jobs) && path.substr(path.rfind('/')).contains("task.json") &&
+           std::ranges::count(path.substr(jobs.size()), '/') == 2;
+  };
   const auto skips = [&](const std::string& path) {
-    return StopSignals::stop_wanted() || (path.starts_with(packs) && path.ends_with(".new")) ||
+    return StopSignals::stop_wanted() || is_task(path) ||
+           (path.starts_with(packs) && path.ends_with(".new")) ||
            (path.starts_with(jobs) &&
             base::parse_integer(path.substr(jobs.size())).value_or(0) >= next_job);
   };

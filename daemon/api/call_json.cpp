@@ -7,6 +7,7 @@
 #include "base/text/values.hpp"
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/node_idleness.hpp"
+#include "daemon/api/shown_environment.hpp"
 #include "daemon/state/effective_node.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/tasks/job_assurance.hpp"
@@ -254,6 +255,7 @@ Json job_json(const Cluster& cluster, const JobRecord& job) {
   Json json = row_json(cluster, job);
   json["description"] =
       Json::parse(formats::to_json(formats::job::with_listed_tasks(job.description)));
+  json["description"]["environment"] = hidden_environment(job);
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quote"] = quote_json(job.plan.quote);
   if (!job.provider.empty()) json["provider"] = job.provider;

@@ -19,6 +19,7 @@
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/replaced_results.hpp"
+#include "daemon/api/shown_environment.hpp"
 #include "daemon/store/purged_files.hpp"
 #include "daemon/tasks/job_assurance.hpp"
 #include "daemon/tasks/stored_result.hpp"
@@ -306,10 +307,17 @@ void call_job_log(Call&& call) {
 void call_job_archive(Call&& call) {
   const JobRecord* job = accepted_job_of(call);
   if (job == nullptr) return;
+  const auto with_environment = flag_of(call, "with_environment");
+  if (!with_environment) return;
+  if (*with_environment && !may_see_values(call.caller, *job)) {
+    return refuse(call, core::ErrorCode::refused,
+                  "only the job's submitter gets its environment, and not with a read token");
+  }
   auto source = EvidenceSource::collect(call.events, call.keys, *job);
-  if (!source) {
-    refuse(call, source.error());
-    return;
+  if (!source) return refuse(call, source.error());
+  if (*with_environment) {
+    if (const auto done = source->disclose_environment(call.events.state(), *job); !done)
+      return refuse(call, done.error());
   }
   struct Making {
     Call call;

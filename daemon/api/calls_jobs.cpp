@@ -10,6 +10,7 @@
 #include "daemon/api/health.hpp"
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/replaced_results.hpp"
+#include "daemon/api/shown_environment.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/verify/result_findings.hpp"
 #include "verify/attest/statement_names.hpp"
@@ -93,6 +94,7 @@ void call_job_show(Call&& call) {
   if (job == nullptr) return;
   CallAnswer answer;
   answer.result = job_json(call.events.cluster(), *job);
+  answer.result["description"]["environment"] = shown_environment(call, *job);
   call.answer(std::move(answer));
 }
 

@@ -46,7 +46,8 @@ core::Result<std::vector<core::JobId>> jobs_to_resubmit(const Call& call, const 
 
 class Resubmission {
  public:
-  explicit Resubmission(const Call& call) : call_(call), cluster_(call.events.cluster()) {}
+  explicit Resubmission(const Call& call)
+      : call_(call), cluster_(call.events.cluster()), files_(call.events.state()) {}
 
   core::Result<void> add(core::JobId id) {
     const JobRecord& old = *cluster_.find(id);
@@ -55,8 +56,11 @@ class Resubmission {
       return core::make_error(core::ErrorCode::refused,
                               "only its submitter can run a job again, and not one from Slurm");
     }
+    auto environment = read_environment(call_.events.state(), old);
+    if (!environment) return environment.error();
     AskedJobs asked;
     asked.common = old.description;
+    asked.common.environment = std::move(*environment);
     asked.indexes = {old.array_index};
     asked.handling.may_await_credits = old.handling.may_await_credits;
     asked.handling.workflow_directory = old.handling.workflow_directory;
@@ -68,11 +72,14 @@ class Resubmission {
     }
     if (auto done = check_readable(asked.common, "/after"); !done) return done;
     if (const auto plan = admit_jobs(call_, asked); !plan) return plan.error();
-    const JobAsked fact = asked.event_at(call_, old.array_first, old.array_index);
-    auto done = call_.record(fact);
-    if (done) submitted_[id] = fact.job;
-    return done;
+    const auto job = record_job(call_, asked.event_at(call_, old.array_first, old.array_index),
+                                naming_of_array(old), files_);
+    if (!job) return job.error();
+    submitted_[id] = *job;
+    return {};
   }
+
+  core::Result<void> sync() { return files_.sync(); }
 
   [[nodiscard]] Json rows() const {
     Json rows = Json::array();
@@ -109,6 +116,12 @@ class Resubmission {
     return next != nullptr && name_of_task(*next) == name_of_task(*job) ? next->id : id;
   }
 
+  [[nodiscard]] core::TaskNaming naming_of_array(const JobRecord& job) const {
+    const auto array = cluster_.arrays().by_id.find(core::JobId{job.array_first});
+    return array == cluster_.arrays().by_id.end() ? core::TaskNaming{}
+                                                  : naming_of(cluster_, array->second);
+  }
+
   /// Empty unless its values name it. Another task may then have taken its index.
   [[nodiscard]] std::string name_of_task(const JobRecord& job) const {
     const auto array = cluster_.arrays().by_id.find(core::JobId{job.array_first});
@@ -120,6 +133,7 @@ class Resubmission {
 
   const Call& call_;
   const Cluster& cluster_;
+  EnvironmentWriter files_;
   std::map<core::JobId, core::JobId> submitted_;
 };
 
@@ -143,6 +157,7 @@ void call_job_resubmit(Call&& call) {
   for (const core::JobId id : jobs) {
     const auto done = resubmission.add(id);
     if (done) continue;
+    static_cast<void>(resubmission.sync().has_value());
     const std::size_t count = resubmission.rows().size();
     return refuse(
         call, done.error().code,
@@ -151,6 +166,7 @@ void call_job_resubmit(Call&& call) {
                     done.error().message),
         done.error().hint, "/jobs");
   }
+  if (const auto done = resubmission.sync(); !done) return refuse(call, done.error());
   answer_with(call, {{"jobs", resubmission.rows()}});
 }
 

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <map>
@@ -8,11 +9,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/hex.hpp"
 #include "base/text/strict_json.hpp"
 #include "core/suggest.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/job_admission.hpp"
 #include "daemon/api/workflow_plan.hpp"
+#include "daemon/store/purged_files.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -28,14 +31,29 @@ struct WorkflowRequest {
   std::map<std::string, WorkflowPlan::StepOptions> options;
 };
 
+bool has_variables(const Json& workflow) {
+  if (!workflow.contains("steps")) return false;
+  return std::ranges::any_of(workflow["steps"], [](const Json& step) {
+    return step.contains("environment") && !step["environment"].empty();
+  });
+}
+
+/// No purge would find it, and backups copy the uploads.
+void delete_upload(const Call& call, const core::Digest& digest) {
+  if (!NeededFiles(call.events.cluster()).has_input(digest))
+    ::unlink(path_of_input(call.events.state(), digest).c_str());
+}
+
 /// A description that is too long for a request comes as an upload.
 core::Result<void> read_steps(const Call& call, Json description, WorkflowRequest& request) {
   if (description.contains("upload") && description["upload"].is_string()) {
-    const auto text = uploaded_text(call, description["upload"].get<std::string>(), "the workflow");
+    const auto digest = description["upload"].get<std::string>();
+    const auto text = uploaded_text(call, digest, "the workflow");
     auto parsed =
         text ? base::parse_strict_json(*text, "the workflow", {.values = 5'000'000}) : text.error();
     if (!parsed) return parsed.error();
     description = std::move(*parsed);
+    if (has_variables(description)) delete_upload(call, *base::digest_of_hex(digest));
   }
   Json steps;
   auto read = base::read_json(description, "the workflow", [&](base::JsonRecord& json) {

@@ -12,6 +12,7 @@
 #include "daemon/api/setting_warnings.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/state/admission.hpp"
+#include "daemon/store/environment_files.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/job_file.hpp"
 #include "formats/job/job_source.hpp"
@@ -88,20 +89,30 @@ core::Result<void> check_credits(const Call& call, AskedJobs& asked, const JobPl
   return check_balance(cluster, asked.common, plan, user, prepaid, reserved_credits(cluster, user));
 }
 
-core::Result<void> submit_array(const Call& call, const AskedJobs& asked,
+core::Result<void> submit_array(const Call& call, const AskedJobs& asked, EnvironmentWriter& files,
                                 std::vector<core::JobId>& taken) {
   const Cluster& cluster = call.events.cluster();
   const std::uint32_t first = asked.rerun != 0 ? asked.rerun : cluster.next_job().value;
   for (const std::uint32_t index : asked.indexes) {
-    const JobAsked fact = asked.event_at(call, first, index);
-    if (auto done = call.record(fact); !done) return done;
-    taken.push_back(fact.job);
+    const auto job = record_job(call, asked.event_at(call, first, index), asked.naming, files);
+    if (!job) return job.error();
+    taken.push_back(*job);
   }
   if (!asked.common.array || asked.rerun != 0) return {};
   return call.record(ArrayDefined{core::JobId{first}, {.naming = asked.naming}});
 }
 
 }  // namespace
+
+core::Result<core::JobId> record_job(const Call& call, JobAsked event,
+                                     const core::TaskNaming& naming, EnvironmentWriter& files) {
+  const core::JobId id = event.job;
+  auto done = files.conceal(event, naming.variables);
+  if (done) done = call.record(std::move(event));
+  if (done) return id;
+  static_cast<void>(delete_environment(call.events.state(), id).has_value());
+  return done.error();
+}
 
 core::Result<std::string> uploaded_path(const Call& call, const std::string& digest,
                                         const std::string& what) {
@@ -206,9 +217,11 @@ core::Result<void> submit_jobs(const Call& call, std::span<const AskedJobs* cons
   }
   cancel_open_jobs(call, superseded);
   std::vector<core::JobId> taken;
+  EnvironmentWriter files(call.events.state());
   for (const AskedJobs* const asked : all) {
-    if (done) done = submit_array(call, *asked, taken);
+    if (done) done = submit_array(call, *asked, files, taken);
   }
+  if (done) done = files.sync();
   // Nothing starts before the commit.
   if (!done) cancel_open_jobs(call, taken);
   return done;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/api/array_calls.hpp"
+#include "daemon/store/environment_files.hpp"
 
 // Checks and submits the jobs of a call. In errors, `where.file` is a JSON Pointer into the
 // description.
@@ -41,5 +42,9 @@ void cancel_open_jobs(const Call& call, const std::vector<core::JobId>& jobs);
 /// them is open.
 core::Result<void> submit_jobs(const Call& call, std::span<const AskedJobs* const> all,
                                const std::vector<core::JobId>& superseded);
+
+/// Records the event without the values of its variables. The caller syncs `files`.
+core::Result<core::JobId> record_job(const Call& call, JobAsked event,
+                                     const core::TaskNaming& naming, EnvironmentWriter& files);
 
 }  // namespace nexa::daemon

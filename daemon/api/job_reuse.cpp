@@ -12,6 +12,7 @@
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/fingerprint.hpp"
 #include "formats/job/task_names.hpp"
+#include "formats/job/variable_digest.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -33,7 +34,12 @@ struct JobComparison {
     using formats::job::Fingerprint;
     constexpr std::size_t most_named = 4;
     const JobRecord& job = *call.events.cluster().find(task.job);
-    const core::JobDescription now = asked.description_at(index);
+    core::JobDescription now = asked.description_at(index);
+    // A variable that has become a parameter counts as changed, since the task table lacks it.
+    for (auto& [name, value] : now.environment) {
+      if (job.handling.conceals(name) && !std::ranges::binary_search(asked.naming.variables, name))
+        value = formats::job::variable_digest(*job.handling.salt, name, value);
+    }
     std::vector<std::string> parts;
     if (now != job.description || index != task.index) {
       parts =

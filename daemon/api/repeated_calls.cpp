@@ -81,8 +81,9 @@ bool RepeatedCalls::admit(EventSink& events, const std::string& user, std::strin
   }
   const std::string own_key = user + '\n' + key.get<std::string>();
   const core::Digest secret = base::sha256("nexapod/call-answer/v1\n" + own_key);
+  // The key salts the digest of the request, which may hold the values of variables.
   CallBegun begun{user, base::sha256("nexapod/call-key/v1\n" + own_key),
-                  base::sha256(std::string(name) + '\n' + text_of_json(params))};
+                  base::sha256(own_key + '\n' + std::string(name) + '\n' + text_of_json(params))};
   const auto* const known = events.cluster().answered_calls().find(user, begun.key);
   if (known != nullptr && known->request != begun.request) {
     return reject(core::ErrorCode::conflict, "the idempotency key was used for another request",

@@ -138,6 +138,10 @@ void record_end(EventSink& events, const core::ReplicaAttempt& key,
   if (lost != nullptr && lost->message.size() > longest_failure_message) {
     lost->message = base::plain_line(lost->message.substr(0, longest_failure_message));
   }
+  // No node is at fault if nexad lacks the values for an audit or a retest.
+  if (lost != nullptr && (job->decided || job->control) &&
+      lost->how == to_text(protocol::FailedHow::unavailable) && !environment_of_run(events, *job))
+    lost->ending = coordinator::ReplicaEnding::aborted;
   if (lost == nullptr || !retry || !retry(*lost)) static_cast<void>(events.tell(left).has_value());
 }
 

@@ -222,10 +222,11 @@ void EventSink::delete_what_is_purged() {
   const NeededFiles needed(*cluster_);
   for (const core::JobId id : jobs) {
     const JobRecord* const job = cluster_->find(id);
-    const auto done = job != nullptr
-                          ? delete_purged_files(state_, *job, needed, cluster_->calendar())
-                      : cluster_->job_ids().contains(id) ? Result<void>()
-                                                         : delete_files_of_job(state_, id);
+    if (job == nullptr && cluster_->job_ids().contains(id)) continue;
+    auto done = job != nullptr ? delete_purged_environment(state_, *cluster_, *job)
+                               : delete_files_of_job(state_, id);
+    if (done && job != nullptr)
+      done = delete_purged_files(state_, *job, needed, cluster_->calendar());
     if (done) continue;
     spdlog::warn("job {} was not purged completely: {}", id.value, done.error().message);
     undeleted_.insert(id);

@@ -100,6 +100,16 @@ RetentionSweeper::Usage RetentionSweeper::measure(const StateFolder& state) {
   for (const std::string& shard : entries_of_directory(state.packs())) {
     for (const std::string& path : entries_of_directory(shard)) add_pack(path, usage);
   }
+  for (const std::string& shard : entries_of_directory(state.environments())) {
+    for (const std::string& path : entries_of_directory(shard)) {
+      // A job that never ran has no other file.
+      const StoredItem nothing{.name = last_part_of(path)};
+      const core::JobId job = job_of(nothing);
+      if (::access(state.pack(job).c_str(), F_OK) != 0 &&
+          ::access(state.job(job).c_str(), F_OK) != 0)
+        usage.directories.emplace_back(nothing, nothing);
+    }
+  }
   for (const std::string& prefix : entries_of_directory(state.cache())) {
     for (const std::string& file : entries_of_directory(prefix)) {
       StoredItem input{.name = last_part_of(prefix) + last_part_of(file),

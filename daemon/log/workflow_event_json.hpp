@@ -13,6 +13,10 @@ inline void fields(base::JsonRecord& json, JobHandling& handling) {
   }
   if (json.has("software", handling.software.has_value()))
     json.field("software", handling.software ? *handling.software : handling.software.emplace());
+  if (json.has("salt", handling.salt.has_value())) {
+    json.field("salt", handling.salt ? *handling.salt : handling.salt.emplace());
+    json.field("concealed", handling.concealed);
+  }
   if (auto& directory = handling.workflow_directory;
       json.has("workflow_directory", directory.has_value()))
     json.field("workflow_directory", directory ? *directory : directory.emplace());

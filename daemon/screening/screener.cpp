@@ -16,6 +16,7 @@
 #include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/state/owed_repeats.hpp"
+#include "daemon/store/environment_files.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -213,7 +214,8 @@ bool Screener::repeat_owed_job(const NodeRecord& node) {
     return cache_.find(*input.sha256).has_value();
   };
   if (job == nullptr || !fits_node(job->description, node, cluster.tiers()) ||
-      !std::ranges::all_of(job->description.inputs, is_stored))
+      !std::ranges::all_of(job->description.inputs, is_stored) ||
+      !read_environment(events_.state(), *job))
     return false;
   formats::NamedControl control{
       .file = {}, .job = job->description, .answer = accepted_digest(*job)};

@@ -77,8 +77,8 @@ void Cluster::on(const validator::DisputeDecided& decided, core::Time /*now*/) {
 // --- jobs
 
 Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
-  auto planned =
-      plan_job(*this, fact.description, fact.user, fact.handling.may_await_credits ? 0 : 1);
+  auto planned = plan_job(*this, without_values(fact.description, fact.handling), fact.user,
+                          fact.handling.may_await_credits ? 0 : 1);
   if (!planned) return planned.error();
   NEXA_ASSERT(fact.job == next_job(), "jobs are numbered in the order in which they are asked for");
   job_ids_.last = fact.job.value;

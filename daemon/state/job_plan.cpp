@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "formats/job/job_file.hpp"
+#include "formats/job/variable_digest.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -120,6 +121,14 @@ std::string comparator_text(const JobDescription& job) {
     text += (text.empty() ? "" : ";") + output.path + '=' + rules;
   }
   return all_exact ? "exact" : text;
+}
+
+JobDescription without_values(JobDescription job, const JobHandling& handling) {
+  for (auto& [name, value] : job.environment) {
+    if (handling.salt && !handling.conceals(name))
+      value = formats::job::variable_digest(*handling.salt, name, value);
+  }
+  return job;
 }
 
 std::string contract_text(const std::string& cluster, core::JobId id, const std::string& user,

@@ -7,6 +7,7 @@
 #include "core/model/job_description.hpp"
 #include "core/request.hpp"
 #include "core/result.hpp"
+#include "daemon/state/workflow_events.hpp"
 #include "ledger/contracts/job_terms.hpp"
 #include "validator/fact.hpp"
 #include "validator/redundancy.hpp"
@@ -34,6 +35,9 @@ core::Result<validator::Redundancy> rules_of(const core::JobDescription& job,
 /// `exact` where all outputs are compared so, otherwise each output with its comparator:
 /// `field.h5=hdf5:rtol=1e-06;log.txt=exact ignore_lines;timing.txt=none`.
 std::string comparator_text(const core::JobDescription& job);
+
+/// The description for the contract, which has no value of any variable.
+core::JobDescription without_values(core::JobDescription job, const JobHandling& handling);
 
 /// The contract of a job: `{"schema":"nexa.contract/1","cluster":…,"job":…,"user":…,…}`.
 std::string contract_text(const std::string& cluster, core::JobId id, const std::string& user,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,15 @@ struct JobHandling {
   bool unbuffers_python = false;
   std::optional<core::Digest> software{};           ///< see `SoftwareVersions::digest_of`
   std::optional<std::string> workflow_directory{};  ///< of the workflow whose step it is
+  /// Of the digests of its variables. None: its description and its contract have all values.
+  std::optional<core::Digest> salt{};
+  /// Sorted: the variables whose values its description has only as digests. Its contract has
+  /// digests of all. See `read_environment`.
+  std::vector<std::string> concealed{};
+
+  [[nodiscard]] bool conceals(const std::string& variable) const {
+    return std::ranges::binary_search(concealed, variable);
+  }
   friend bool operator==(const JobHandling&, const JobHandling&) = default;
 };
 

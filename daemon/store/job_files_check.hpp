@@ -51,6 +51,7 @@ class JobFilesCheck {
   PurgeRecord purged_;
   std::vector<core::JobInput> needed_inputs_;
   std::vector<Replica> replicas_;
+  std::optional<core::Error> environment_damage_;
 };
 
 }  // namespace nexa::daemon

@@ -8,6 +8,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
 #include "base/os/storage.hpp"
+#include "daemon/store/environment_files.hpp"
 #include "daemon/store/replica_files.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/agreement.hpp"
@@ -103,8 +104,8 @@ Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
     if (auto done = delete_inputs(state, job, needed, calendar); !done) return done;
   }
   const bool outputs = job.purged->outputs && !needed.has_outputs_of(job.id);
-  std::vector<const char*> names;
-  if (outputs) names = {"/outputs"};
+  std::vector<const char*> names{"/task.json"};  // it has the values of the environment
+  if (outputs) names.push_back("/outputs");
   if (job.purged->logs) names.insert(names.end(), {"/stdout", "/stderr", "/log.json"});
   for (const std::string& replica : entries_of_directory(state.job(job.id))) {
     for (const char* const name : names) {
@@ -118,8 +119,17 @@ Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
   return delete_tree(state.job(job.id));
 }
 
+Result<void> delete_purged_environment(const StateFolder& state, const Cluster& cluster,
+                                       const JobRecord& job) {
+  if (!job.purged || !job.purged->outputs) return {};
+  // Only a user's purge includes the inputs. The retention limits wait for disputes and audits.
+  const bool may_be_needed = cluster.may_run_again(job) || cluster.paged_jobs().contains(job.id);
+  return may_be_needed && !job.purged->inputs ? Result<void>() : delete_environment(state, job.id);
+}
+
 Result<void> delete_files_of_job(const StateFolder& state, core::JobId job) {
-  auto done = delete_pack(state, job);
+  auto done = delete_environment(state, job);
+  if (done) done = delete_pack(state, job);
   if (done) done = delete_tree(state.job(job));
   return done ? delete_tree(bundle_of(state, job)) : done;
 }

@@ -15,6 +15,10 @@ namespace nexa::daemon {
 core::Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
                                        const NeededFiles& needed, const Calendar& calendar);
 
+/// Deletes the values of the job's variables if its outputs are purged. Errors: `io`.
+core::Result<void> delete_purged_environment(const StateFolder& state, const Cluster& cluster,
+                                             const JobRecord& job);
+
 /// For a job whose record has expired: also its attestations, but not its inputs.
 core::Result<void> delete_files_of_job(const StateFolder& state, core::JobId job);
 

@@ -35,6 +35,7 @@ Result<void> copy_backup(const std::string& backup, const StateFolder& state) {
   };
   for (const char* const name : {"ledger.jsonl", "checkpoint", "signed", "log"}) copy(name);
   for (const char* const name : backup_entries) copy(name);
+  copy("environments");  // only a plain copy has them
   copy("facts.jsonl", ".new");
   if (done) done = base::sync_file_system(state.path());
   if (done) done = base::posix_storage().rename(state.facts() + ".new", state.facts());

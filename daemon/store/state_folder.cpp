@@ -27,13 +27,18 @@ Result<void> check_privacy(const std::string& path) {
       "owner");
 }
 
+std::string sharded_name(core::JobId job) {
+  constexpr std::uint32_t jobs_per_directory = 10'000;
+  return '/' + std::to_string(job.value / jobs_per_directory) + '/' + std::to_string(job.value);
+}
+
 }  // namespace
 
 Result<StateFolder> StateFolder::open(std::string path) {
   if (auto made = base::make_folder(path); !made) return made.error();
   if (auto ours = check_privacy(path); !ours) return ours.error();
   for (const char* const name : {"/keys", "/keys/nodes", "/cache", "/images", "/jobs", "/archives",
-                                 "/signed", "/log", "/packed", "/scratch"}) {
+                                 "/signed", "/log", "/packed", "/scratch", "/environments"}) {
     if (auto made = base::make_folder(path + name); !made) return made.error();
   }
   return StateFolder(std::move(path));
@@ -49,9 +54,11 @@ std::string StateFolder::job(core::JobId job) const {
 }
 
 std::string StateFolder::pack(core::JobId job) const {
-  constexpr std::uint32_t jobs_per_directory = 10'000;
-  return packs() + '/' + std::to_string(job.value / jobs_per_directory) + '/' +
-         std::to_string(job.value);
+  return packs() + sharded_name(job);
+}
+
+std::string StateFolder::environment(core::JobId job) const {
+  return environments() + sharded_name(job);
 }
 
 std::string StateFolder::replica(core::JobId id, core::ReplicaId replica,

@@ -29,6 +29,7 @@ namespace nexa::daemon {
 ///   images/        files of container images by their digests
 ///   jobs/N/R/      the folder of replica R of job N, see `ReplicaTask`; R.A of a later attempt A
 ///   packed/K/N     the same for a small job that has finished, see `JobPack`; K is N / 10,000
+///   environments/K/N  the values of the variables of job N, see `read_environment`
 ///   scratch/       what is unpacked for a moment
 ///   archives/      of decided jobs, made when somebody asks
 ///   checks/        see `CheckFiles`
@@ -65,6 +66,8 @@ class StateFolder {
   [[nodiscard]] std::string jobs() const { return path_ + "/jobs"; }
   [[nodiscard]] std::string packs() const { return path_ + "/packed"; }
   [[nodiscard]] std::string pack(core::JobId job) const;
+  [[nodiscard]] std::string environments() const { return path_ + "/environments"; }
+  [[nodiscard]] std::string environment(core::JobId job) const;
   [[nodiscard]] std::string scratch() const { return path_ + "/scratch"; }
   [[nodiscard]] std::string replica(core::JobId job, core::ReplicaId replica,
                                     std::uint32_t attempt) const;

@@ -5,6 +5,7 @@
 
 #include "base/tree/output_tree.hpp"
 #include "daemon/state/job_plan.hpp"
+#include "daemon/store/environment_files.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/job_source.hpp"
 #include "formats/job/task_names.hpp"
@@ -20,8 +21,8 @@ std::string uri(const std::string& name) {
   return std::string(scheme) + name;
 }
 
-std::vector<std::pair<std::string, std::string>> environment_of(const JobRecord& job) {
-  std::vector<std::pair<std::string, std::string>> environment = job.description.environment;
+/// Adds the variables that every job gets.
+Variables environment_of(const JobRecord& job, Variables environment) {
   environment.emplace_back("NEXA_JOB_ID", std::to_string(job.id.value));
   environment.emplace_back("NEXA_JOB_NAME", job.description.name);
   // For live logs. It can change the order of printed lines, so it must not depend on the node.
@@ -71,6 +72,17 @@ void make_native(const JobRecord& job, const ReplicaRecord& replica, protocol::R
 
 }  // namespace
 
+core::Result<Variables> environment_of_run(const EventSink& events, const JobRecord& job) {
+  // A repeat must see the variables, ID, name and array index of its job.
+  const bool is_repeat = job.control && job.control->repeats != core::JobId{};
+  const JobRecord* const source = is_repeat ? events.cluster().find(job.control->repeats) : &job;
+  if (source == nullptr)
+    return core::make_error(core::ErrorCode::not_found, "the repeated job has been deleted");
+  auto variables = read_environment(events.state(), *source);
+  if (!variables) return variables;
+  return environment_of(*source, std::move(*variables));
+}
+
 verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica) {
   return {.job = std::to_string(job.id.value),
           .replica = replica.replica.value,
@@ -118,10 +130,6 @@ protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
   task.script = job.description.script;
   if (job.description.container) task.container = job.description.container->image;
   task.images = events_.state().images();
-  // A repeat must see the ID, name and array index of its job.
-  const JobRecord* const repeated =
-      job.control ? events_.cluster().find(job.control->repeats) : nullptr;
-  task.environment = environment_of(repeated != nullptr ? *repeated : job);
   if (job.control) task.tests = job.control->tests;
   std::string lost_input;
   for (const core::JobInput& input : job.description.inputs) {
@@ -138,6 +146,11 @@ protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
     task.outputs.push_back({.path = output.path, .optional = output.optional});
   }
   add_sources(events_, job, task);
+  if (auto environment = environment_of_run(events_, job)) {
+    task.environment = std::move(*environment);
+  } else {
+    task.unavailable = environment.error().message;
+  }
   if (!lost_input.empty()) {
     task.unavailable = "nexad's copy of the input '" + lost_input +
                        "' is damaged or missing; submit the job again";

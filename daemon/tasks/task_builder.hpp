@@ -5,6 +5,7 @@
 
 #include "base/tree/content_cache.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/store/environment_files.hpp"
 #include "protocol/replica_task.hpp"
 
 namespace nexa::daemon {
@@ -31,6 +32,9 @@ class TaskBuilder {
   const EventSink& events_;
   base::ContentCache cache_;
 };
+
+/// All variables of the job's replicas. Errors: those of `read_environment`.
+core::Result<Variables> environment_of_run(const EventSink& events, const JobRecord& job);
 
 // What the attestation of a replica must repeat from its task.
 verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica);

@@ -11,11 +11,13 @@
 
 #include "base/crypto/key_file.hpp"
 #include "base/crypto/sha256.hpp"
+#include "daemon/store/environment_files.hpp"
 #include "daemon/tasks/job_assurance.hpp"
 #include "journal/ledger_proof.hpp"
 #include "journal/receipt.hpp"
 #include "protocol/replica_task.hpp"
 #include "verify/attest/dsse.hpp"
+#include "verify/attest/evidence_files.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -93,7 +95,10 @@ Result<EvidenceSource> EvidenceSource::collect(EventSink& events, const Keys& ke
   EvidenceSource source;
   JobEvidence& evidence = source.evidence_;
   evidence.job = std::to_string(job.id.value);
-  evidence.contract = job.plan.contract;
+  // The contract of a job of release 0.4.0 has the values of its variables.
+  if (job.handling.salt || job.batch_job || job.description.environment.empty())
+    evidence.contract = job.plan.contract;
+  evidence.was_replaced = replaced_at(job).has_value();
   evidence.contract_digest = job.plan.contract_digest;
   evidence.policy = base::sha256(events.cluster().setup_text().file);
   // Of two signed verdicts the later one counts.
@@ -128,6 +133,15 @@ Result<EvidenceSource> EvidenceSource::collect(EventSink& events, const Keys& ke
   source.checkpoint_ = std::move(*checkpoint);
   source.coordinator_key_file_ = events.state().path() + "/keys/coordinator.key";
   return source;
+}
+
+Result<void> EvidenceSource::disclose_environment(const StateFolder& state, const JobRecord& job) {
+  const auto variables = read_environment(state, job);
+  if (!variables) return variables.error();
+  evidence_.contract = job.plan.contract;
+  if (job.handling.salt)
+    evidence_.environment = verify::disclosure_text(*job.handling.salt, *variables);
+  return {};
 }
 
 Result<void> EvidenceSource::add_receipts(JobEvidence& evidence) const {

@@ -31,6 +31,9 @@ class EvidenceSource {
   static core::Result<EvidenceSource> collect(EventSink& events, const Keys& keys,
                                               const JobRecord& job);
 
+  /// Adds the values of the job's variables. Errors: those of `read_environment`.
+  core::Result<void> disclose_environment(const StateFolder& state, const JobRecord& job);
+
   /// One pass over the outputs, and one over the ledger for each receipt. Errors: those of
   /// `StoredResult::find_intact`, of `write_evidence_archive` and of proving entries.
   [[nodiscard]] core::Result<MadeArchive> make() const;

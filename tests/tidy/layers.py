@@ -59,7 +59,7 @@ LAYERS = {
 STATE_INCLUDES = (r"daemon/state/.+|protocol/(control_job|agent_messages|observed_job)\.hpp"
                   r"|base/(text/.+|crypto/sha256\.hpp)"
                   r"|formats/config/((cluster|tier)_file|policy_sections)\.hpp"
-                  r"|formats/job/(job_file|task_names)\.hpp")
+                  r"|formats/job/(job_file|task_names|variable_digest)\.hpp")
 HOSTS = SYSTEM | {"protocol", "worker", "daemon", "experiment", "cli"}
 
 # Which modules may include the headers of a library. A header that matches no row and is not of
