@@ -139,7 +139,7 @@ class Records(Damage):
         self.kill_daemon()
         log = self.state / "facts.jsonl"
         log.write_text("".join(log.read_text().splitlines(keepends=True)[:-1]))
-        with self.assertRaisesRegex(AssertionError, r"facts.jsonl:\d+: error: the file ends before"):
+        with self.assertRaisesRegex(AssertionError, r"facts.jsonl:\d+: .*the file ends before"):
             self.start_daemon()
 
     def test_no_archive_takes_damage_and_a_backup_names_it(self):

@@ -97,7 +97,7 @@ class StoredDamage(Http, DaemonTest):
         self.kill_daemon()
         self.keep("crashed")
         self.start_daemon()
-        wait_until(lambda: b"nexapod_database_up 1" in self.http("GET", "/metrics", self.secret).body)
+        wait_until(lambda: b"nexapod_database_up 1" in self.get("/metrics"))
         self.stop_daemon()
         self.keep("stopped")
 
@@ -110,7 +110,8 @@ class StoredDamage(Http, DaemonTest):
         shutil.copytree(self.folder / name, self.state, symlinks=True)
         # Otherwise nexad treats the copy as a restore.
         shutil.rmtree(self.folder / "nexad-marks", ignore_errors=True)
-        (self.state / "identity").write_text(f"inode {(self.state / 'facts.jsonl').stat().st_ino}\n")
+        inode = (self.state / "facts.jsonl").stat().st_ino
+        (self.state / "identity").write_text(f"inode {inode}\n")
 
     # --- questions
 
