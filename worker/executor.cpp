@@ -142,13 +142,12 @@ class Executor {
 
   Ending execute() {
     if (auto ready = prepare_sources(task_); !ready) return failure_of_source(ready.error());
-    isolation::OciImage image;
     if (!task_.container.empty()) {
       auto provided =
           isolation::provide_image(task_.images, task_.container, cancellation_.descriptor());
       if (cancellation_.within({})) return failure_by_cancellation();
       if (!provided) return failure_of_image(provided.error());
-      image = std::move(*provided);
+      image_ = std::move(*provided);
     }
     fault_ = fault_of(task_);
     if (task_.native) return run_native();
@@ -160,7 +159,7 @@ class Executor {
     const auto gpus = assign_gpus(task_, folder_, cancellation_);
     if (!gpus)
       return cancellation_.within({}) ? failure_by_cancellation() : failure_of_node(gpus.error());
-    return run_sandboxed(run_of(task_, folder_, image, *gpus, cancellation_.descriptor()),
+    return run_sandboxed(run_of(task_, folder_, image_, *gpus, cancellation_.descriptor()),
                          key->signing_key());
   }
 
@@ -189,6 +188,9 @@ class Executor {
     if (!ran) return failure_of_source(ran.error());
     // Again, since the job may have read them hours after its start.
     if (auto verified = verify_inputs(task_); !verified) return failure_of_source(verified.error());
+    if (auto verified = task_.container.empty() ? Result<void>() : isolation::verify_image(image_);
+        !verified)
+      return failure_of_node(verified.error());
     const isolation::SandboxedRun& outcome = ran->outcome;
     if (outcome.end != isolation::JobEnd::exited || outcome.status != 0) {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();
@@ -376,6 +378,7 @@ class Executor {
   const ReplicaFolder& folder_;
   const protocol::ReplicaTask& task_;
   Cancellation cancellation_;
+  isolation::OciImage image_;
   VirtualFault fault_ = VirtualFault::none;
   std::optional<core::NodeReading> reading_;  ///< of a built-in control job
   std::vector<verify::Material> software_;

@@ -17,6 +17,7 @@
 #include "daemon/store/restore.hpp"
 #include "daemon/store/state_store.hpp"
 #include "daemon/store/stored_parts.hpp"
+#include "isolation/sandbox/oci_image.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -134,6 +135,11 @@ void check_parts(const StateFolder& state, const StoredEnds& ends, StateReport& 
   for (std::uint32_t part = 0; part < parts_of_inputs; ++part)
     inputs += verify({StoredPart::inputs, core::JobId{part}}).verified;
   report.checked.push_back(fmt::format("inputs: {} files have their digests", inputs));
+  for (const std::string& image : entries_of_directory(state.images())) {
+    if (isolation::is_image_intact(image)) continue;
+    report.damage.push_back(damage_in(image, "a file of this container image has changed",
+                                      "delete its file 'checksum', so that it is unpacked again"));
+  }
   if (const auto files = verify({StoredPart::checks}).verified; files > 0)
     report.checked.push_back(fmt::format("checks: {} files have their checksums", files));
 }

@@ -13,6 +13,8 @@
 #include <string_view>
 
 #include <sys/stat.h>
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
 #include "base/os/atomic_file.hpp"
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
@@ -20,6 +22,7 @@
 #include "base/text/hex.hpp"
 #include "base/text/strict_json.hpp"
 #include "base/tree/live_copy.hpp"
+#include "core/bytes/hex.hpp"
 #include "isolation/sandbox/sandbox_process.hpp"
 
 namespace nexa::isolation {
@@ -32,12 +35,66 @@ using core::Result;
 constexpr core::Duration longest_pull = core::seconds(1800);
 constexpr std::size_t most_configuration = std::size_t{4} << 20;
 constexpr std::string_view digest_mark = "@sha256:";
+/// `digest_of_image`, and a random name of the copy. An image without it is unpacked again.
+constexpr const char* checksum_file = "/checksum";
 
 /// What each job gets of its own, see `JobStage`: places to mount it at.
 constexpr std::array<const char*, 7> own_folders{"proc",  "dev", "tmp", "work",
                                                  "input", "etc", "sys"};
 constexpr std::array<const char*, 6> own_files{"script",    "etc/passwd",        "etc/group",
                                                "etc/hosts", "etc/nsswitch.conf", "etc/resolv.conf"};
+
+/// Under root, jobs run as `nobody`, who must be able to read all of an image, such as its /root.
+Result<void> give_to_sandbox_user(const fs::path& path) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) != 0) return base::system_error("read", path, errno);
+  std::error_code error;
+  if (S_ISDIR(status.st_mode)) {
+    for (fs::directory_iterator at(path, error), end; !error && at != end; at.increment(error)) {
+      if (auto done = give_to_sandbox_user(at->path()); !done) return done;
+    }
+  }
+  if (!error && ::lchown(path.c_str(), sandbox_user, sandbox_user) == 0) return {};
+  return base::system_error("change the owner of", path, error ? error.value() : errno);
+}
+
+/// Also through directories that may not be written.
+void remove_image(const fs::path& directory) {
+  std::error_code ignored;
+  for (fs::recursive_directory_iterator in(directory, ignored), last; in != last;
+       in.increment(ignored)) {
+    if (fs::is_directory(in->symlink_status(ignored)))
+      fs::permissions(in->path(), fs::perms::owner_all, ignored);
+  }
+  fs::remove_all(directory, ignored);
+}
+
+/// Of the names and contents of the files that this user can read, in any order.
+std::string digest_of_image(const fs::path& directory) {
+  core::Digest sum;
+  std::error_code error;
+  for (fs::recursive_directory_iterator
+           at(directory, fs::directory_options::skip_permission_denied, error),
+       end;
+       !error && at != end; at.increment(error)) {
+    const std::string name = at->path().string().substr(directory.string().size());
+    std::error_code unreadable;
+    const auto kind = at->symlink_status(unreadable).type();
+    // A sandbox may add empty places for its mounts.
+    const bool is_file = kind == fs::file_type::regular && at->file_size(unreadable) > 0;
+    if (name == checksum_file || (!is_file && kind != fs::file_type::symlink)) continue;
+    const core::Digest one =
+        base::sha256(name + '\0' +
+                     (is_file ? core::to_hex(base::sha256_file(at->path()).value_or({}))
+                              : fs::read_symlink(at->path(), unreadable).string()));
+    for (std::size_t i = 0; i < sum.bytes.size(); ++i) sum.bytes[i] ^= one.bytes[i];
+  }
+  return core::to_hex(sum);
+}
+
+std::string stored_checksum(const std::string& directory) {
+  return base::read_file(directory + checksum_file, 4096).value_or("");
+}
 
 class Preparation {
  public:
@@ -49,7 +106,8 @@ class Preparation {
 
   Result<void> prepare() {
     std::error_code error;
-    fs::remove_all(partial_, error);
+    remove_image(partial_);
+    remove_image(folder_);
     fs::create_directories(partial_ + "/root", error);
     if (error) return base::system_error("create", partial_, error.value());
     auto image = pull();
@@ -60,6 +118,12 @@ class Preparation {
       return done;
     if (auto done = copy_files(*image); !done) return done;
     if (auto done = make_places(partial_ + "/root"); !done) return done;
+    if (::geteuid() == 0) {
+      if (auto done = give_to_sandbox_user(partial_ + "/root"); !done) return done;
+    }
+    const std::string checksum =
+        digest_of_image(partial_) + ' ' + core::to_hex(base::random_digest());
+    if (auto done = base::write_file(partial_ + checksum_file, checksum); !done) return done;
     if (auto done = base::sync_file_system(partial_); !done) return done;
     fs::rename(partial_, folder_, error);
     if (error) return base::system_error("name", folder_, error.value());
@@ -180,22 +244,6 @@ Result<base::FileDescriptor> take_lock(const std::string& path, int cancel_fd) {
   return lock;
 }
 
-/// Under root, jobs run as `nobody`, who must be able to read all of an image, such as its /root.
-/// The directory itself comes last, so its owner shows that all is done.
-Result<void> give_to_sandbox_user(const fs::path& path) {
-  struct stat status {};
-  if (::lstat(path.c_str(), &status) != 0) return base::system_error("read", path, errno);
-  if (status.st_uid == sandbox_user) return {};
-  std::error_code error;
-  if (S_ISDIR(status.st_mode)) {
-    for (fs::directory_iterator at(path, error), end; !error && at != end; at.increment(error)) {
-      if (auto done = give_to_sandbox_user(at->path()); !done) return done;
-    }
-  }
-  if (!error && ::lchown(path.c_str(), sandbox_user, sandbox_user) == 0) return {};
-  return base::system_error("change the owner of", path, error ? error.value() : errno);
-}
-
 bool is_mounted_anywhere(const std::string& image) {
   constexpr std::size_t most_bytes = std::size_t{16} << 20;
   std::error_code error;
@@ -216,18 +264,20 @@ void remove_incomplete_images(const std::string& store) {
     const std::string name = at->path().filename();
     if (!base::digest_of_hex(name) || is_mounted_anywhere(name)) continue;
     std::error_code ignored;
-    for (fs::recursive_directory_iterator in(at->path(), ignored), last; in != last;
-         in.increment(ignored)) {
-      if (fs::is_directory(in->symlink_status(ignored)))
-        fs::permissions(in->path(), fs::perms::owner_all, ignored);
-    }
-    fs::remove_all(at->path(), ignored);
+    remove_image(at->path());
     fs::remove(at->path().string() + ".lock", ignored);
   }
 }
 
+core::Error damaged_image() {
+  return core::make_error(ErrorCode::io, "this node's copy of the container image was damaged");
+}
+
 Result<OciImage> read_image(const std::string& folder) {
-  OciImage image{.root = folder + "/root", .environment = {}};
+  OciImage image{.root = folder + "/root",
+                 .environment = {},
+                 .directory = folder,
+                 .checksum = stored_checksum(folder)};
   const auto text = base::read_file(folder + "/environment.json", most_configuration);
   if (!text) return text.error();
   const auto list = base::parse_strict_json(*text, folder + "/environment.json");
@@ -257,19 +307,32 @@ Result<OciImage> provide_image(const std::string& store, const std::string& name
   }
   const std::string folder = store + '/' + core::to_hex(*digest) + "-2";
   remove_incomplete_images(store);
-  if (!fs::exists(folder)) {
+  if (!fs::exists(folder + checksum_file)) {
     std::error_code error;
     fs::create_directories(store, error);
     const auto lock = take_lock(folder + ".lock", cancel_fd);
     if (!lock) return lock.error();
-    if (!fs::exists(folder)) {
+    if (!fs::exists(folder + checksum_file)) {
       if (auto done = Preparation(folder, name, cancel_fd).prepare(); !done) return done.error();
     }
   }
-  if (::geteuid() == 0) {
-    if (auto done = give_to_sandbox_user(folder + "/root"); !done) return done.error();
-  }
-  return read_image(folder);
+  auto image = read_image(folder);
+  if (image || is_image_intact(folder)) return image;
+  ::unlink((folder + checksum_file).c_str());
+  return damaged_image();
+}
+
+bool is_image_intact(const std::string& directory) {
+  return !fs::exists(directory + checksum_file) ||
+         stored_checksum(directory).starts_with(digest_of_image(directory));
+}
+
+Result<void> verify_image(const OciImage& image) {
+  const bool is_intact = image.checksum.starts_with(digest_of_image(image.directory));
+  if (stored_checksum(image.directory) != image.checksum) return damaged_image();
+  if (is_intact) return {};
+  ::unlink((image.directory + checksum_file).c_str());
+  return damaged_image();
 }
 
 }  // namespace nexa::isolation

@@ -144,6 +144,16 @@ class Containers(daemon_lab.DaemonTest):
     def test_a_failure_in_a_pipe_fails_a_script_without_bash(self):
         self.assertEqual(self.run_job(job(self.image, ["cat lost | cat > out.txt"]))[1], "failed")
 
+    def test_a_damaged_copy_gives_no_result_and_is_unpacked_again(self):
+        motd = job(self.image, ["cat /etc/motd > out.txt"])
+        self.accepted(motd)
+        copy, = self.state.glob("images/*/root/etc/motd")
+        copy.write_text("og the image\n")
+        checked = subprocess.run([daemon_lab.NEXAD, "--check", "--state", self.state],
+                                 capture_output=True, text=True, check=False)
+        self.assertIn("container image has changed", checked.stderr)
+        self.assertEqual(self.output_of(self.accepted(motd)), "of the image\n")
+
     def test_the_image_is_kept(self):
         self.accepted(job(self.image, ["id > out.txt"]))
         shutil.rmtree(self.layout)
