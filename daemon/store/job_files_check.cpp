@@ -31,6 +31,7 @@ JobFilesCheck::JobFilesCheck(const StateFolder& state, const Cluster& cluster, c
         damage_in(state.environment(job.id), values.error().message,
                   fmt::format("run 'nexa job purge {}' once the job has finished", job.id.value));
   }
+  if (!job.handling.concealed.empty()) with_environment_ = job;
   if (cluster.may_run_again(job)) needed_inputs_ = job.description.inputs;
   for (const ReplicaRecord& replica : job.replicas) {
     if (replica.phase == ReplicaPhase::on_node || (purged_.outputs && purged_.logs)) continue;
@@ -141,6 +142,15 @@ JobFilesCheck::Findings JobFilesCheck::run(bool repairs) const {
         damage(replica->files.place() + (replica->files.is_packed() ? "" : "/outputs"),
                fmt::format("the outputs of replica {} of job {} are missing or changed",
                            replica->id.value, job_.value)));
+  }
+  if (const auto kept = verify_bundle(state_, job_); !kept) findings.damage.push_back(kept.error());
+  // A backup lacks the file.
+  if (const auto read =
+          with_environment_ ? read_environment(state_, *with_environment_) : Variables();
+      !read && read.error().code == core::ErrorCode::corrupt) {
+    findings.damage.push_back(damage_in(
+        state_.environment(job_), read.error().message,
+        fmt::format("run 'nexa job purge {}', and submit it again if needed", job_.value)));
   }
   for (const core::JobInput& input : needed_inputs_) {
     if (!input.sha256) continue;

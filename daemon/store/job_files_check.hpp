@@ -50,6 +50,7 @@ class JobFilesCheck {
   std::uint64_t most_files_;
   PurgeRecord purged_;
   std::vector<core::JobInput> needed_inputs_;
+  std::optional<JobRecord> with_environment_;
   std::vector<Replica> replicas_;
   std::optional<core::Error> environment_damage_;
 };

@@ -5,14 +5,17 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/crypto/sha256.hpp"
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
 #include "base/os/storage.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/store/environment_files.hpp"
 #include "daemon/store/replica_files.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/agreement.hpp"
 #include "verify/attest/dsse.hpp"
+#include "worker/replica_folder.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -25,6 +28,8 @@ Result<void> delete_tree(const std::string& path) {
   if (error) return base::system_error("delete", path, error.value());
   return {};
 }
+
+constexpr const char* bundle_digest_suffix = ".sha256";
 
 std::string bundle_of(const StateFolder& state, core::JobId job) {
   return state.attestations() + '/' + std::to_string(job.value) + ".jsonl";
@@ -55,7 +60,12 @@ Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
   }
   if (bundle.size() == before) return {};
   if (auto made = base::make_folder(state.attestations()); !made) return made;
-  return base::replace_file(base::posix_storage(), path, bundle);
+  auto done = delete_tree(path + bundle_digest_suffix);
+  if (done) done = base::replace_file(base::posix_storage(), path, bundle);
+  // Users read the bundle, so its digest lies beside it.
+  if (done)
+    done = worker::write_record(path + bundle_digest_suffix, core::to_hex(base::sha256(bundle)));
+  return done;
 }
 
 Result<void> delete_inputs(const StateFolder& state, const JobRecord& job,
@@ -131,7 +141,16 @@ Result<void> delete_files_of_job(const StateFolder& state, core::JobId job) {
   auto done = delete_environment(state, job);
   if (done) done = delete_pack(state, job);
   if (done) done = delete_tree(state.job(job));
+  if (done) done = delete_tree(bundle_of(state, job) + bundle_digest_suffix);
   return done ? delete_tree(bundle_of(state, job)) : done;
+}
+
+Result<void> verify_bundle(const StateFolder& state, core::JobId job) {
+  const std::string path = bundle_of(state, job);
+  const auto expected = base::read_file(path + bundle_digest_suffix, 4096);
+  if (!expected || *expected == core::to_hex(base::sha256_file(path).value_or({}))) return {};
+  return damage_in(path, "the file is missing, or does not match the digest beside it",
+                   "restore both from a backup, or delete both");
 }
 
 core::Error purged_error(const JobRecord& job, std::string_view what) {

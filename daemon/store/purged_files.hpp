@@ -34,4 +34,7 @@ std::vector<std::string> entries_of_directory(const std::string& path);
 /// For a user who asks for the `outputs` or the `logs` of a purged job.
 core::Error purged_error(const JobRecord& job, std::string_view what);
 
+/// The attestations that a purge has kept, if there are any with a digest. Errors: `corrupt`.
+core::Result<void> verify_bundle(const StateFolder& state, core::JobId job);
+
 }  // namespace nexa::daemon

@@ -11,11 +11,11 @@
 
 #include "base/crypto/sha256.hpp"
 #include "base/os/atomic_file.hpp"
-#include "base/os/read_file.hpp"
 #include "base/text/strict_json.hpp"
 #include "base/tree/live_copy.hpp"
 #include "base/tree/packed_directory.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/store/checked_file.hpp"
 #include "daemon/store/input_room.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/job_file.hpp"
@@ -43,7 +43,7 @@ void staged_fields(base::JsonRecord& json, StagedInputs& staged, const std::stri
 }
 
 std::optional<StagedInputs> read_staged(const std::string& path, const std::string& state) {
-  const auto text = base::read_file(path, std::size_t{16} << 20);
+  const auto text = read_checked_file(path, std::size_t{16} << 20);
   const auto json = text ? base::parse_strict_json(*text, path) : text.error();
   StagedInputs staged;
   const auto fields = [&](base::JsonRecord& record) { staged_fields(record, staged, state); };
@@ -131,7 +131,8 @@ void InputStaging::add_input(const EventSink& events, const JobRecord& job,
   for (const formats::job::SourceJob& source : formats::job::source_jobs(input)) {
     const JobRecord* const earlier = events.cluster().find(core::JobId{source.job});
     if (earlier == nullptr || earlier->canonical().value == 0) {
-      known_ = missing_output(core::JobId{source.job}, source.path);
+      known_ = events.damage().unreadable_record.value_or(
+          missing_output(core::JobId{source.job}, source.path));
       return;
     }
     const core::ReplicaId result = result_read_by(job, *earlier);
@@ -217,7 +218,8 @@ Result<StagedInputs> InputStaging::run() const {
     if (auto synced = base::sync_file_system(directory_); !synced) return synced.error();
   }
   const auto fields = [&](base::JsonRecord& json) { staged_fields(json, staged, state_); };
-  if (auto written = base::write_file(list_path(), base::write_json(fields)); !written)
+  if (auto written = base::write_file(list_path(), checked_text(base::write_json(fields)));
+      !written)
     return written.error();
   return staged;
 }

@@ -89,7 +89,8 @@ class StoredDamage(Http, DaemonTest):
         self.drain()
         self.write("dose", "1200\n")
         self.waiting = self.submit(
-            "name: later\nscript: cat /input/dose /input/d/out > out\noutputs: [out]\nafter: [1]\n"
+            "name: later\nscript: cat /input/$FIRST /input/d/out > out\noutputs: [out]\n"
+            "environment: {FIRST: dose}\nafter: [1]\n"
             "inputs: [dose, {name: d, from: 'job://1/d'}]\ntime_limit: 1m\n")
         wait_until(lambda: list(self.state.glob("staged/*/list.json")))
         self.succeeds("credit", "grant", "ute", 7200)
