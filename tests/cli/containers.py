@@ -147,7 +147,7 @@ class Containers(daemon_lab.DaemonTest):
     def test_a_damaged_copy_gives_no_result_and_is_unpacked_again(self):
         motd = job(self.image, ["cat /etc/motd > out.txt"])
         self.accepted(motd)
-        copy, = self.state.glob("images/*/root/etc/motd")
+        copy, = self.state.glob("images/*/*/etc/motd")
         copy.write_text("og the image\n")
         checked = subprocess.run([daemon_lab.NEXAD, "--check", "--state", self.state],
                                  capture_output=True, text=True, check=False)
