@@ -179,7 +179,7 @@ int run(int argc, char** argv) {
       ->type_name("FILE")
       ->capture_default_str();
   app.add_flag("--private", options.for_one,
-               "serve only the current user, and exit with the parent process");
+               "for 'nexa run': serve one user, and exit with the last command");
   bool check = false;
   app.add_flag("--check", check, "verify the state directory without changing it, and exit");
   std::string backup;

@@ -32,17 +32,9 @@ bool is_state_of_run(const std::string& state) {
   return !state.empty() && std::filesystem::exists(kept_cluster_of(state), ignored);
 }
 
-/// Speaks to the run that goes on in a folder, and where there is none to a nexad of its own.
 Result<DaemonLink> connect_to_state(const std::string& state) {
   StopSignals::install();
-  auto running = connect_daemon(socket_of_run(state));
-  if (running || running.error().code != ErrorCode::unreachable) return running;
-  PrivateDaemonOptions options;
-  options.state = state;
-  options.only_asks = true;
-  auto own = PrivateDaemon::start(options);
-  // A run may have begun meanwhile.
-  if (!own && own.error().code == ErrorCode::conflict) return connect_daemon(socket_of_run(state));
+  auto own = PrivateDaemon::join({.state = state, .cluster = {}});
   if (!own) return std::move(own).error();
   auto link = connect_daemon(own->socket());
   if (link) link->own = std::make_unique<PrivateDaemon>(*std::move(own));

@@ -43,7 +43,7 @@ core::Result<protocol::Client> connect_client(const std::string& given);
 
 /// What nexad says of itself and of who asks.
 struct DaemonLink {
-  std::unique_ptr<PrivateDaemon> own;  ///< of this command alone, which ends with it; mostly none
+  std::unique_ptr<PrivateDaemon> own;  ///< keeps a private nexad running; mostly none
   protocol::Client client;
   nlohmann::ordered_json hello;
 };
@@ -55,7 +55,7 @@ core::Result<DaemonLink> connect_daemon(const std::string& given);
 
 /// The same for what `nexa run` has left: where a folder is chosen, or no nexad runs and nobody
 /// named a socket, a nexad works on that folder for as long as the link is there. Errors besides:
-/// `not_found` for a folder in which `nexa run` never worked, and those of `PrivateDaemon::start`.
+/// `not_found` for a folder in which `nexa run` never worked, and those of `PrivateDaemon::join`.
 core::Result<DaemonLink> connect_daemon(const DaemonChoice& choice, const GlobalOptions& options);
 
 }  // namespace nexa::cli

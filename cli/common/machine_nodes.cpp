@@ -24,10 +24,16 @@ constexpr std::string_view block_end = "# End of the nodes sized to this machine
 /// Enough for a quorum of two if one replica fails or disagrees.
 constexpr std::uint32_t sized_workers = 3;
 
-std::string without_sized_nodes(std::string cluster) {
+/// The first block of sized nodes, with its comment lines; empty if there is none.
+std::string sized_block_of(const std::string& cluster) {
   const std::size_t begin = cluster.find(block_begin);
   const std::size_t end = cluster.find(block_end, begin);
-  if (end != std::string::npos) cluster.erase(begin, end + block_end.size() - begin);
+  return end == std::string::npos ? "" : cluster.substr(begin, end + block_end.size() - begin);
+}
+
+std::string without_sized_nodes(std::string cluster) {
+  for (std::string block; !(block = sized_block_of(cluster)).empty();)
+    cluster.erase(cluster.find(block), block.size());
   return cluster;
 }
 
@@ -116,6 +122,17 @@ std::string with_machine_nodes(const std::string& cluster, const core::JobDescri
   const std::string sized = base.substr(0, end + 1) +
                             sized_nodes(size, decoded->trusted_tier, margin) + base.substr(end + 1);
   return decoded_default_cluster(sized) ? sized : cluster;
+}
+
+std::string with_more_machine_nodes(const std::string& cluster, const core::JobDescription& job,
+                                    const core::Resources& machine) {
+  std::string sized = with_machine_nodes(cluster, job, machine);
+  const std::string block = sized_block_of(sized);
+  if (cluster.contains(block)) return cluster;
+  const std::size_t present = cluster.find(block_begin);
+  if (present == std::string::npos) return sized;
+  const std::string grown = std::string(cluster).insert(present, block);
+  return decoded_default_cluster(grown) ? grown : cluster;
 }
 
 }  // namespace nexa::cli

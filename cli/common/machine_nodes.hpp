@@ -17,4 +17,8 @@ core::Resources machine_resources();
 std::string with_machine_nodes(const std::string& cluster, const core::JobDescription& job,
                                const core::Resources& machine);
 
+/// The same for a cluster on which other jobs run: it keeps all its nodes.
+std::string with_more_machine_nodes(const std::string& cluster, const core::JobDescription& job,
+                                    const core::Resources& machine);
+
 }  // namespace nexa::cli

@@ -1,14 +1,11 @@
 #include "cli/common/private_daemon.hpp"
 
 #include <fcntl.h>
-#include <signal.h>
 #include <sys/file.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
@@ -27,6 +24,7 @@
 #include "cli/common/yaml_edit.hpp"
 #include "formats/config/cluster_file.hpp"
 #include "protocol/client.hpp"
+#include "protocol/private_locks.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -40,9 +38,7 @@ namespace fs = std::filesystem;
 constexpr milliseconds least_pause{1};
 constexpr milliseconds most_pause{20};
 constexpr milliseconds longest_start{30'000};
-constexpr milliseconds longest_stop{10'000};
-constexpr milliseconds longest_end{5'000};
-constexpr milliseconds longest_turn{10'000};
+constexpr milliseconds longest_stop{15'000};
 constexpr std::size_t most_log_bytes = std::size_t{1} << 20;
 constexpr std::size_t largest_cluster = std::size_t{1} << 20;
 constexpr std::size_t most_quoted_bytes = 2'000;
@@ -71,11 +67,68 @@ Result<std::string> default_cluster() {
                     "specify one with --cluster; see configs/local.yaml in the source tree");
 }
 
-Result<void> size_cluster_for(const std::string& file, const core::JobDescription& job) {
+/// The cluster file that the state has, which is the one that came with nexapod if it has none. A
+/// later nexapod may come with another one, by whose rules the state would not go on.
+Result<std::string> kept_cluster_text(const std::string& state) {
+  std::error_code ignored;
+  const std::string kept = kept_cluster_of(state);
+  if (fs::exists(kept, ignored)) return base::read_file(kept, largest_cluster);
+  const auto file = default_cluster();
+  return file ? base::read_file(*file, largest_cluster) : file.error();
+}
+
+/// A cluster file as a state directory keeps it.
+struct KeptCluster {
+  std::string text;
+  std::string catalog{};  ///< empty: the built-in one
+};
+
+Result<KeptCluster> copy_of_cluster(const std::string& file) {
   const auto text = base::read_file(file, largest_cluster);
   if (!text) return text.error();
-  const std::string sized = with_machine_nodes(*text, job, machine_resources());
-  return sized == *text ? Result<void>{} : base::write_file(file, sized);
+  base::Diagnostics ignored;  // nexad reports them
+  const auto setup = formats::read_cluster_text(file, ignored);
+  const auto document =
+      setup && !setup->catalog.empty() ? base::load_yaml(file, ignored) : std::nullopt;
+  if (!document) return KeptCluster{*text};
+  return KeptCluster{with_top_key(*document, "catalog", "catalog.yaml"), setup->catalog};
+}
+
+bool has_text(const std::string& file, const std::string& text) {
+  const auto found = base::read_file(file, largest_cluster);
+  return found && *found == text;
+}
+
+Result<void> keep_cluster(const std::string& state, const KeptCluster& cluster) {
+  if (!cluster.catalog.empty()) {
+    if (auto done = base::write_file(state + "/catalog.yaml", cluster.catalog); !done) return done;
+  }
+  if (has_text(kept_cluster_of(state), cluster.text)) return {};
+  return base::write_file(kept_cluster_of(state), cluster.text);
+}
+
+core::Error state_in_use(const std::string& state, const char* how) {
+  return make_error(ErrorCode::conflict, "another command is using '" + state + "' " + how,
+                    "wait for it to finish, or specify another directory with --state");
+}
+
+/// Does not wait. Errors: `conflict` if another process has the lock; `io`.
+Result<base::FileDescriptor> take_lock(const std::string& state, const std::string& file, int how) {
+  base::FileDescriptor lock(
+      ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
+  if (!lock.is_open()) return base::system_error("open", file, errno);
+  if (::flock(lock.get(), how | LOCK_NB) == 0) return lock;
+  if (errno != EWOULDBLOCK) return base::system_error("lock", file, errno);
+  return state_in_use(state, "on another machine, or has been suspended");
+}
+
+Result<void> call_private(const std::string& socket, const char* name, milliseconds longest) {
+  auto client = protocol::Client::connect(socket);
+  if (!client) return client.error();
+  const auto end = std::chrono::steady_clock::now() + longest;
+  client->set_tick([end] { return std::chrono::steady_clock::now() < end; });
+  const auto answer = client->call(name, nlohmann::ordered_json::object());
+  return answer ? Result<void>() : answer.error();
 }
 
 /// Waits with growing pauses until `done` says true, at most so long. False: it never did.
@@ -98,25 +151,6 @@ std::string end_of_log(const std::string& file) {
       text->substr(text->size() > most_quoted_bytes ? text->size() - most_quoted_bytes : 0);
   while (!end.empty() && end.back() == '\n') end.pop_back();
   return end;
-}
-
-/// Becomes nexad; only what is safe between fork and exec.
-int become(const std::vector<char*>& words, int log, pid_t parent) {
-  // A terminal's interrupt is for the command, which cancels the job and then stops nexad.
-  ::setsid();
-  ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-  if (::getppid() != parent) return 127;
-  const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  ::dup2(null, STDIN_FILENO);
-  ::dup2(log, STDOUT_FILENO);
-  ::dup2(log, STDERR_FILENO);
-  struct sigaction standard {};
-  standard.sa_handler = SIG_DFL;
-  for (const int number : {SIGINT, SIGTERM, SIGUSR1, SIGXFSZ, SIGPIPE}) {
-    ::sigaction(number, &standard, nullptr);
-  }
-  ::execv(words.front(), words.data());
-  return 127;
 }
 
 }  // namespace
@@ -156,147 +190,103 @@ std::string kept_cluster_of(const std::string& state) {
   return state + "/cluster.yaml";
 }
 
-PrivateDaemon::PrivateDaemon(PrivateDaemon&& other) noexcept
-    : state_(std::move(other.state_)),
-      socket_(std::move(other.socket_)),
-      temporary_(std::exchange(other.temporary_, false)),
-      in_use_(other.in_use_),
-      keep_(other.keep_),
-      lock_(std::move(other.lock_)),
-      process_(std::exchange(other.process_, std::nullopt)),
-      status_(other.status_) {}
-
 // NOLINTNEXTLINE(bugprone-exception-escape): a branch of the JSON library that is never taken.
 PrivateDaemon::~PrivateDaemon() {
-  stop();
+  leave();
 }
 
-Result<PrivateDaemon> PrivateDaemon::start(const PrivateDaemonOptions& options) {
-  const auto program = find_nexad();
-  if (!program) return program.error();
-  PrivateDaemon daemon;
-  if (auto chosen = daemon.choose_state(options); !chosen) return chosen.error();
-  std::string cluster = options.cluster;
-  if (cluster.empty()) {
-    auto kept = daemon.keep_default_cluster();
-    if (!kept) return std::move(kept).error();
-    cluster = *std::move(kept);
-    if (options.job) {
-      if (auto sized = size_cluster_for(cluster, *options.job); !sized) return sized.error();
-    }
+Result<PrivateDaemon> PrivateDaemon::join(const PrivateDaemonOptions& options) {
+  const std::string state =
+      options.state.empty() ? own_private_state(options.cluster) : options.state;
+  if (state.empty()) {
+    return make_error(ErrorCode::not_found, "there is no home directory for nexad's state",
+                      "set $HOME or $XDG_STATE_HOME, or specify a directory with --state");
   }
-  if (auto launched = daemon.launch(*program, cluster); !launched) return launched.error();
-  if (auto ready = daemon.wait_until_ready(); !ready) return ready.error();
-  // Only now is it known that the state goes on with this file, as later commands must.
-  if (auto kept = daemon.keep_cluster(cluster); !kept) return kept.error();
+  // Whatever happens to the current directory, nexad and this process mean the same.
+  std::error_code failure;
+  PrivateDaemon daemon(fs::absolute(state, failure).string());
+  if (failure) return base::system_error("find", state, failure.value());
+  Result<void> joined = base::make_folder_of(daemon.state_);
+  if (joined) joined = base::make_folder(daemon.state_);
+  if (!joined) {
+    core::Error error = joined.error();
+    error.hint = "specify a writable directory with --state";
+    return error;
+  }
+  wait_until(longest_start, [&] {
+    joined = daemon.try_to_join(options);
+    if (!joined) daemon.users_lock_.reset(-1);
+    return joined || joined.error().code != ErrorCode::conflict || StopSignals::stop_wanted();
+  });
+  if (!joined) return joined.error();
   return daemon;
 }
 
-Result<void> PrivateDaemon::lock_state() {
-  if (auto made = base::make_folder_of(state_); !made) return made;
-  if (auto made = base::make_folder(state_); !made) return made;
-  const std::string file = state_ + "/run.lock";
-  lock_ = base::FileDescriptor(
-      ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
-  if (!lock_.is_open()) return base::system_error("open", file, errno);
-  // Commands that only ask have the folder for a moment, and take turns with each other and with
-  // runs. A run can be told by its socket, and is not waited for.
-  int failure = 0;
-  wait_until(longest_turn, [&] {
-    failure = ::flock(lock_.get(), LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
-    return failure != EWOULDBLOCK || StopSignals::stop_wanted() ||
-           protocol::connect_to(socket_of_run(state_)).has_value();
-  });
-  if (failure == 0) return {};
-  if (failure != EWOULDBLOCK) return base::system_error("lock", file, failure);
-  return make_error(ErrorCode::conflict, "another 'nexa run' is using '" + state_ + "'",
-                    "wait for it to finish, or specify another directory with --state");
+Result<void> PrivateDaemon::try_to_join(const PrivateDaemonOptions& options) {
+  const auto joining = take_lock(state_, protocol::joining_lock_of(state_), LOCK_EX);
+  if (!joining) return joining.error();
+  auto users = take_lock(state_, protocol::users_lock_of(state_), LOCK_SH);
+  if (!users) return users.error();
+  users_lock_ = std::move(*users);
+  auto lock = take_lock(state_, protocol::daemon_lock_of(state_), LOCK_EX);
+  if (lock) return start(options, std::move(*lock));
+  if (!protocol::connect_to(socket())) return lock.error();
+  return share(options);
 }
 
-Result<void> PrivateDaemon::choose_state(const PrivateDaemonOptions& options) {
-  keep_ = options.keep;
-  if (!options.state.empty()) {
-    // Whatever happens to the current folder, nexad and this process mean the same.
-    std::error_code failure;
-    state_ = fs::absolute(options.state, failure).string();
-    if (failure) return base::system_error("find", options.state, failure.value());
-    socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
-    return lock_state();
+Result<void> PrivateDaemon::start(const PrivateDaemonOptions& options, base::FileDescriptor lock) {
+  const auto program = find_nexad();
+  if (!program) return program.error();
+  if (options.cluster.empty()) {
+    auto text = kept_cluster_text(state_);
+    if (!text) return text.error();
+    if (options.job) *text = with_machine_nodes(*text, *options.job, machine_resources());
+    if (auto kept = keep_cluster(state_, {*text}); !kept) return kept;
   }
-  state_ = own_private_state(options.cluster);
-  if (!state_.empty()) {
-    socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
-    auto locked = lock_state();
-    if (locked) return {};
-    in_use_ = locked.error().code == ErrorCode::conflict;
-  }
-  const std::string runtime = daemon_variable("XDG_RUNTIME_DIR");
-  std::string pattern = (runtime.empty() ? std::string("/tmp") : runtime) + "/nexa-run-XXXXXX";
-  if (::mkdtemp(pattern.data()) == nullptr) {
-    return base::system_error("create the directory", pattern, errno);
-  }
-  temporary_ = true;
-  state_ = pattern;
-  socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
-  return lock_state();
-}
-
-Result<std::string> PrivateDaemon::keep_default_cluster() {
-  const std::string kept = kept_cluster_of(state_);
-  std::error_code error;
-  if (fs::exists(kept, error)) return kept;
-  const auto found = default_cluster();
-  if (!found) return found.error();
-  if (auto copied = keep_cluster(*found); !copied) return copied.error();
-  return kept;
-}
-
-Result<void> PrivateDaemon::keep_cluster(const std::string& file) {
-  const std::string kept = kept_cluster_of(state_);
-  if (file == kept) return {};
-  const auto text = base::read_file(file, largest_cluster);
-  if (!text) return text.error();
-  base::Diagnostics ignored;  // nexad reports them
-  const auto setup = formats::read_cluster_text(file, ignored);
-  const auto document =
-      setup && !setup->catalog.empty() ? base::load_yaml(file, ignored) : std::nullopt;
-  if (!document) return base::write_file(kept, *text);
-  if (auto copied = base::write_file(state_ + "/catalog.yaml", setup->catalog); !copied)
-    return copied;
-  return base::write_file(kept, with_top_key(*document, "catalog", "catalog.yaml"));
-}
-
-Result<void> PrivateDaemon::launch(const std::string& program, const std::string& cluster) {
   const std::string log_file = state_ + "/nexad.log";
   const base::FileDescriptor log(::open(
       log_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
   if (!log.is_open()) return base::system_error("open", log_file, errno);
-  std::vector<std::string> words{program,     "--private", "--state",  state_,
-                                 "--cluster", cluster,     "--socket", socket_};
-  std::vector<char*> arguments;
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  const pid_t parent = ::getpid();
-  auto process = base::run_in_child(program, [&] { return become(arguments, log.get(), parent); });
+  const std::string cluster = options.cluster.empty() ? kept_cluster_of(state_) : options.cluster;
+  // In a session of its own, so that a terminal's interrupt reaches only the command.
+  auto process = base::Subprocess::spawn({.arguments = {*program, "--private", "--state", state_,
+                                                        "--cluster", cluster, "--socket", socket()},
+                                          .output = log.get(),
+                                          .errors = log.get(),
+                                          .passed_fd = lock.get()});
   if (!process) return process.error();
+  lock.reset(-1);
   process_ = std::move(*process);
-  return {};
+  if (auto ready = wait_until_ready(); !ready || cluster == kept_cluster_of(state_)) return ready;
+  // Only now is it known that the state goes on with this file, as later commands must.
+  const auto copy = copy_of_cluster(cluster);
+  return copy ? keep_cluster(state_, *copy) : copy.error();
 }
 
-bool PrivateDaemon::has_ended() {
-  if (!process_) return true;
-  const auto status = process_->try_wait();
-  if (!status) return false;
-  status_ = *status;
-  process_.reset();
-  return true;
+Result<void> PrivateDaemon::share(const PrivateDaemonOptions& options) {
+  if (!options.cluster.empty()) {
+    const auto copy = copy_of_cluster(options.cluster);
+    if (!copy) return copy.error();
+    if (has_text(kept_cluster_of(state_), copy->text) &&
+        (copy->catalog.empty() || has_text(state_ + "/catalog.yaml", copy->catalog)))
+      return {};
+    return state_in_use(state_, "with another version of the cluster file");
+  }
+  if (!options.job) return {};
+  const auto text = kept_cluster_text(state_);
+  if (!text) return text.error();
+  const std::string grown = with_more_machine_nodes(*text, *options.job, machine_resources());
+  if (auto kept = keep_cluster(state_, {grown}); !kept) return kept;
+  return call_private(socket(), "daemon.reload", longest_start);
 }
 
 Result<void> PrivateDaemon::wait_until_ready() {
   bool listens = false;
+  std::optional<int> status;
   wait_until(longest_start, [&] {
-    listens = protocol::connect_to(socket_).has_value();
-    return listens || has_ended() || StopSignals::stop_wanted();
+    listens = protocol::connect_to(socket()).has_value();
+    if (!listens) status = process_->try_wait();
+    return listens || status || StopSignals::stop_wanted();
   });
   if (listens) return {};
   std::string said = end_of_log(state_ + "/nexad.log");
@@ -307,34 +297,23 @@ Result<void> PrivateDaemon::wait_until_ready() {
     said.resize(at);
   }
   std::replace(said.begin(), said.end(), '\n', ' ');
-  const bool ended = !process_;
-  const bool wrong_input = ended && status_ == exit_usage;
+  const bool ended = status.has_value();
+  const bool wrong_input = status == exit_usage;
   return make_error(wrong_input ? ErrorCode::invalid_argument : ErrorCode::unreachable,
                     "nexad failed to start" + (said.empty() ? std::string() : ": " + said),
                     ended ? remedy + "nexad's log is " + state_ + "/nexad.log"
-                          : "nexad is running but not listening on " + socket_);
+                          : "nexad is running but not listening on " + socket());
 }
 
-void PrivateDaemon::stop() {
-  if (process_) {
-    // A client of its own: that of the command may have been interrupted in the middle of a call.
-    if (auto client = protocol::Client::connect(socket_)) {
-      client->set_tick([this] { return !has_ended(); });
-      static_cast<void>(client->call("daemon.stop", nlohmann::ordered_json::object()));
-    }
-    const std::array<std::pair<milliseconds, int>, 2> steps{
-        {{longest_stop, SIGTERM}, {longest_end, SIGKILL}}};
-    for (const auto& step : steps) {
-      if (wait_until(step.first, [this] { return has_ended(); })) break;
-      process_->signal(step.second);
-    }
-    if (process_) wait_until(longest_end, [this] { return has_ended(); });
-  }
-  if (temporary_ && !keep_) {
-    std::error_code ignored;
-    fs::remove_all(state_, ignored);
-    temporary_ = false;
-  }
+void PrivateDaemon::leave() {
+  const base::FileDescriptor users = std::move(users_lock_);
+  if (!users.is_open() || ::flock(users.get(), LOCK_EX | LOCK_NB) != 0) return;
+  // If this fails, nexad stops by itself once the lock is released.
+  if (!call_private(socket(), "daemon.stop", longest_stop)) return;
+  wait_until(longest_stop, [this] {
+    return take_lock(state_, protocol::daemon_lock_of(state_), LOCK_EX).has_value();
+  });
+  if (process_) static_cast<void>(process_->try_wait());
 }
 
 }  // namespace nexa::cli

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/os/posix_file.hpp"
 #include "base/os/subprocess.hpp"
@@ -11,10 +12,8 @@
 namespace nexa::cli {
 
 struct PrivateDaemonOptions {
-  std::string state;       ///< folder; empty: the user's own, or a new one where that is in use
-  std::string cluster;     ///< file; empty: the one of the state, at first that of nexapod
-  bool keep = false;       ///< what a folder that was made for this run holds
-  bool only_asks = false;  ///< for a moment, in a folder that `nexa run` has left
+  std::string state;    ///< directory; empty: the user's own
+  std::string cluster;  ///< file; empty: the one of the state, at first that of nexapod
   std::optional<core::JobDescription> job{};  ///< that the default cluster gets nodes for
 };
 
@@ -29,54 +28,41 @@ std::string socket_of_run(const std::string& state);
 /// The copy of the cluster file that each state of `nexa run` has.
 std::string kept_cluster_of(const std::string& state);
 
-/// A nexad of one command's own.
+/// One command's use of a private nexad.
 ///
-/// Its state lies in `own_private_state`, so that credits, keys and what is known of nodes live on
-/// from run to run. One run at a time has that folder; another one meanwhile gets a new one below
-/// `$XDG_RUNTIME_DIR` or `/tmp`, which is removed at its end. It ends with this process, however
-/// that ends.
+/// A state directory has at most one nexad, which all commands share, so that a job ID means one
+/// job. The first command starts it, and it runs until the last one has ended, however that ends.
+/// See `protocol/private_locks.hpp`.
 class PrivateDaemon {
  public:
-  /// Starts it and waits until it listens. Errors: `not_found` where there is no program nexad or
-  /// no cluster file; `conflict` for a named folder that is in use; where it does not come up, with
-  /// what it said, `invalid_argument` for a wrong cluster file and `unreachable` for all else.
-  static core::Result<PrivateDaemon> start(const PrivateDaemonOptions& options);
+  /// Starts the nexad unless it runs, and waits until it listens. Errors: `not_found` where there
+  /// is no program nexad, cluster file or home directory; `conflict` if the directory is in use on
+  /// another machine or with another cluster file; where it does not come up, with what it logged,
+  /// `invalid_argument` for a wrong cluster file and `unreachable` for all else.
+  static core::Result<PrivateDaemon> join(const PrivateDaemonOptions& options);
 
-  PrivateDaemon(PrivateDaemon&& other) noexcept;
+  PrivateDaemon(PrivateDaemon&& other) noexcept = default;
   PrivateDaemon& operator=(PrivateDaemon&&) = delete;
-  /// Stops it if `stop` was not called.
+  /// Calls `leave`.
   ~PrivateDaemon();
 
-  [[nodiscard]] const std::string& socket() const { return socket_; }
+  [[nodiscard]] std::string socket() const { return socket_of_run(state_); }
   [[nodiscard]] const std::string& state() const { return state_; }
-  /// True for a folder that will be removed.
-  [[nodiscard]] bool is_temporary() const { return temporary_; }
-  /// True where the user's own folder was in use.
-  [[nodiscard]] bool own_folder_was_in_use() const { return in_use_; }
 
-  /// Asks it to end, and waits; what does not end is killed, which its journal survives.
-  void stop();
+  /// The last user stops the nexad, and waits for its exit.
+  void leave();
 
  private:
-  PrivateDaemon() = default;
-  /// The cluster file that the state has, which is the one that came with nexapod if it has none. A
-  /// later nexapod may come with another one, by whose rules the state would not go on.
-  core::Result<std::string> keep_default_cluster();
-  core::Result<void> keep_cluster(const std::string& file);
-  core::Result<void> choose_state(const PrivateDaemonOptions& options);
-  core::Result<void> lock_state();
-  core::Result<void> launch(const std::string& program, const std::string& cluster);
+  explicit PrivateDaemon(std::string state) : state_(std::move(state)) {}
+  /// One attempt. Errors: as of `join`; after `conflict`, a later attempt may succeed.
+  core::Result<void> try_to_join(const PrivateDaemonOptions& options);
+  core::Result<void> start(const PrivateDaemonOptions& options, base::FileDescriptor lock);
+  core::Result<void> share(const PrivateDaemonOptions& options);
   core::Result<void> wait_until_ready();
-  [[nodiscard]] bool has_ended();
 
   std::string state_;
-  std::string socket_;
-  bool temporary_ = false;
-  bool in_use_ = false;
-  bool keep_ = false;
-  base::FileDescriptor lock_;
-  std::optional<base::Subprocess> process_;
-  int status_ = 0;  ///< as it ended
+  base::FileDescriptor users_lock_;
+  std::optional<base::Subprocess> process_;  ///< if this command has started the nexad
 };
 
 /// The program nexad: beside this program, in `../sbin` of its folder or where it was built, or in

@@ -38,6 +38,7 @@
 #include "cli/job/verdict_report.hpp"
 #include "cli/job/workflow_run.hpp"
 #include "formats/config/unused_settings.hpp"
+#include "formats/results/output_guard.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -78,6 +79,8 @@ class RunCommand {
           options_);
     }
     // Found out before hours of work, rather than after.
+    if (auto safe = formats::check_archive_replaceable(given_.archive); !safe)
+      return report_error(safe.error(), options_);
     if (!given_.output.empty()) {
       if (auto is_free = check_is_free(given_.output); !is_free) {
         return report_error(is_free.error(), options_);
@@ -89,7 +92,7 @@ class RunCommand {
     if (given_.compare) submission_.demand_comparison(link->hello);
     const int code =
         given_.is_dry_run ? try_job(submission_, link->client, options_) : run_with(link->client);
-    if (own_) own_->stop();
+    if (own_) own_->leave();
     return code;
   }
 
@@ -118,11 +121,11 @@ class RunCommand {
                                    .connect = connect,
                                    .outlasts_nexad = !own_},
                                   options_);
-    if (own_) own_->stop();
+    if (own_) own_->leave();
     return code;
   }
 
-  /// The nexad that runs, and where there is none one of this command's own.
+  /// The nexad that runs, and where there is none the private one.
   core::Result<DaemonLink> reach_daemon(const core::JobDescription& job) {
     const bool wants_own = !given_.own.state.empty() || !given_.own.cluster.empty();
     if (!wants_own || !given_.socket.empty()) {
@@ -142,18 +145,10 @@ class RunCommand {
     }
     PrivateDaemonOptions wanted = given_.own;
     wanted.job = job;
-    auto own = PrivateDaemon::start(wanted);
+    auto own = PrivateDaemon::join(wanted);
     if (!own) return std::move(own).error();
     own_.emplace(*std::move(own));
-    if (own_->own_folder_was_in_use() && !options_.quiet) {
-      fmt::print(
-          stderr,
-          "note: another run is in progress; this one uses a separate ledger and nodes in {}\n"
-          "warning: its job IDs mean other jobs to later commands, {}\n",
-          own_->state(),
-          given_.own.keep ? "unless you pass that directory to --state"
-                          : "and its evidence is deleted at its end; see --keep and --archive");
-    } else if (!given_.own.cluster.empty() && given_.own.state.empty() && !options_.quiet) {
+    if (!given_.own.cluster.empty() && given_.own.state.empty() && !options_.quiet) {
       fmt::print(stderr, "note: this cluster's state is kept in {}; pass it to --state\n",
                  own_->state());
     }
@@ -336,7 +331,7 @@ void add_run_command(CLI::App& root, CommandContext& context) {
   run->add_option("--state", given->own.state,
                   "State directory of the private nexad (default: per cluster)")
       ->type_name("DIR");
-  run->add_flag("--keep", given->own.keep, "Keep the temporary state directory, if one is created");
+  run->add_flag("--keep")->group("");  // the state is always kept
   add_rerun_option(*run, given->rerun);
   add_force_option(*run, given->forced);
   run->add_flag("--dry-run", given->is_dry_run, "Only report what would run, and its cost");

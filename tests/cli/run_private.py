@@ -13,6 +13,7 @@ from pathlib import Path
 
 import common
 from common import SOURCES, CommandTest
+from daemon_lab import Gate
 
 JOB = """\
 name: sum
@@ -82,7 +83,6 @@ class Result(PrivateTest):
         self.assertEqual(self.document("run", "job.yaml")["jobs"][0]["job"], 2)
         self.assertEqual(self.daemons_of(self.folder), [])
         self.assertEqual(self.private.stat().st_mode & 0o777, 0o700)
-        self.assertEqual(list(self.folder.glob("nexa-run-*")), [])
 
     def test_the_cluster_file_is_the_one_of_the_founding(self):
         """A nexapod that comes with another file later goes on with what is there."""
@@ -243,20 +243,84 @@ class Impossible(PrivateTest):
         self.fails(2, "run", "job.yaml", "--cluster", "cluster.yaml",
                    says=["nexad failed to start", "cluster.yaml:1:1", "nexad.log"])
 
-    def test_a_folder_that_is_in_use_is_refused_when_it_is_named(self):
-        self.start_sleeper()
-        self.fails(1, "run", "job.yaml", "--state", self.private, says="another 'nexa run'")
+    def test_a_home_that_cannot_hold_the_state_is_an_error(self):
+        common.ENVIRONMENT["XDG_STATE_HOME"] = str(self.folder / "numbers.txt")
+        self.fails(2, "run", "job.yaml", says=["numbers.txt", "--state"])
+
+
+class Shared(PrivateTest):
+    """Several runs at a time."""
+
+    def start_gated(self, name):
+        """A run whose two replicas wait at a gate."""
+        gate = Gate()
+        self.addCleanup(gate.release)
+        self.addCleanup(gate.close)
+        self.write(f"{name}.yaml", json.dumps(
+            {"name": name, "script": f"{gate}; echo {name} > out", "outputs": ["out"]}))
+        process = self.start("run", f"{name}.yaml", "--output", name, "--json")
+        self.addCleanup(process.communicate)
+        self.addCleanup(process.kill)
+        gate.wait_for_replicas(2)
+        return process, gate
+
+    def finish(self, process, gate):
+        """Returns the ID of its job."""
+        gate.open()
+        out, err = process.communicate(timeout=120)
+        self.assertEqual(process.returncode, 0, out + err)
+        return json.loads(out)["jobs"][0]["job"]
+
+    def test_an_id_means_one_job_and_nexad_outlives_the_run_that_started_it(self):
+        first, second = self.start_gated("first"), self.start_gated("second")
+        self.assertEqual([self.finish(*first), self.finish(*second)], [1, 2])
+        self.assertEqual(self.daemons_of(self.folder), [])
+        self.write("copy.yaml", "name: copy\ninputs: ['job://2/out']\nafter: [2]\n"
+                                "script: cp /input/out got\noutputs: [got]\n")
+        self.succeeds("run", "copy.yaml", "--output", "copy")
+        self.assertEqual((self.folder / "copy/got").read_text(), "second\n")
+
+    def test_runs_that_start_at_once_get_different_ids(self):
+        runs = [self.start("run", "job.yaml", "--json") for _ in range(5)]
+        said = [run.communicate(timeout=120) for run in runs]
+        self.assertEqual([run.returncode for run in runs], [0] * 5, said)
+        self.assertEqual(sorted(json.loads(out)["jobs"][0]["job"] for out, _ in said),
+                         [1, 2, 3, 4, 5])
+        self.assertEqual(self.daemons_of(self.folder), [])
+
+    def test_an_interrupt_cancels_only_the_job_of_its_run(self):
+        (first, _), second = self.start_gated("first"), self.start_gated("second")
+        first.send_signal(signal.SIGINT)
+        self.assertEqual(first.wait(LIMIT_S), 130)
+        self.assertEqual(self.finish(*second), 2)
+        jobs = self.document("queue", "--all", "--state", self.private)["jobs"]
+        self.assertEqual([job["state"] for job in jobs], ["cancelled", "accepted"])
+
+    def test_the_others_go_on_when_the_first_is_killed(self):
+        (first, gate), second = self.start_gated("first"), self.start_gated("second")
+        first.kill()
+        first.wait(LIMIT_S)
+        self.assertEqual(self.finish(*second), 2)
+        gate.open()
+        self.wait_for(lambda: not self.daemons_of(self.folder))
+
+    def test_a_larger_job_gets_nodes_beside_those_in_use(self):
+        if os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGESIZE") < 6 << 30:
+            self.skipTest("this machine is no larger than the standard nodes")
+        first = self.start_gated("first")
+        self.write("job.yaml", JOB + "resources: {memory: 4200 MiB}\n")
+        job = self.document("run", "job.yaml", "--state", self.private)["jobs"][0]
+        self.assertEqual((job["job"], job["outcome"]), (2, "accepted"))
+        self.assertEqual(self.finish(*first), 1)
+
+    def test_a_run_with_another_cluster_file_does_not_get_the_running_cluster(self):
+        first = self.start_gated("first")
+        self.fails(1, "run", "job.yaml", "--state", self.private, "--cluster",
+                   SOURCES / "configs/local-liar.yaml", says="another version of the cluster file")
+        self.assertEqual(self.finish(*first), 1)
 
 
 class Ends(PrivateTest):
-    def test_two_runs_at_a_time_do_not_share_their_books(self):
-        self.start_sleeper()
-        done = self.nexa("run", "job.yaml", "--json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("another run is in progress", done.stderr)
-        self.assertIn("its job IDs mean other jobs to later commands", done.stderr)
-        self.assertEqual(list(self.folder.glob("nexa-run-*")), [], "it is removed at its end")
-
     def test_interrupted_it_cancels_and_stops_everything(self):
         process = self.start_sleeper()
         process.send_signal(signal.SIGINT)
