@@ -2,7 +2,6 @@
 
 #include <signal.h>
 #include <spdlog/spdlog.h>
-#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
 
@@ -25,6 +24,7 @@
 #include "daemon/events/retention.hpp"
 #include "daemon/events/scrubber.hpp"
 #include "daemon/http/http_gateway.hpp"
+#include "daemon/private_lifetime.hpp"
 #include "daemon/screening/job_watcher.hpp"
 #include "daemon/screening/screener.hpp"
 #include "daemon/service_manager.hpp"
@@ -220,6 +220,7 @@ class Service {
     if (!api) return api.error();
     api_ = std::move(*api);
     api_->billing = &*billing_;
+    api_->reload = [this] { reload(); };
     for (const HttpOptions& http :
          {link_options(events().cluster().setup(), options_.http), options_.http}) {
       if (http.listen.empty()) continue;
@@ -396,8 +397,9 @@ std::string faults_of_cluster_file(const std::string& path, const std::string& s
 Result<void> run_daemon(const DaemonOptions& options) {
   for (const std::string& warning : base::protect_secrets()) spdlog::warn("{}", warning);
   if (!options.for_one) log_unused_settings(options.cluster);  // `nexa run` prints them itself
-  // A daemon of one command must not outlive it, even if that is killed.
-  if (options.for_one) ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (options.for_one) {
+    if (auto watched = stop_when_unused(options.state); !watched) return watched;
+  }
   return Service(options).run();
 }
 

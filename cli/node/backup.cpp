@@ -27,6 +27,7 @@
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
 #include "core/bytes/hex.hpp"
+#include "formats/results/output_guard.hpp"
 #include "isolation/native/file_list.hpp"
 #include "journal/ledger_trim.hpp"
 
@@ -227,6 +228,11 @@ Result<Answered> take_backup(const BackupArguments& given) {
   }
   const auto kept = base::parse_duration(given.ledger_kept);
   if (!kept) return kept.error();
+  if (!given.ledger_archive.empty()) {
+    const auto safe = formats::check_replaceable(
+        {{given.ledger_archive + "/checkpoint", formats::OutputKind::checkpoint}});
+    if (!safe) return safe.error();
+  }
   auto link = connect_daemon(socket_path(given.socket));
   if (!link) return link.error();
   const bool archives = !given.archive.empty();

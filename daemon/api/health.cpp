@@ -11,6 +11,7 @@
 #include "base/text/values.hpp"
 #include "base/text/words.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/calls_restore.hpp"
 #include "daemon/backend/slurm_billing.hpp"
 
 namespace nexa::daemon {
@@ -179,6 +180,7 @@ std::vector<Condition> health_of(const Call& call) {
           loop_condition(call.events),
           billing_condition(call),
           identity_condition(call),
+          restore_condition(call.events),
           formula_condition(call.events.cluster())};
 }
 
