@@ -332,6 +332,7 @@ class ConfReader {
 
 bool is_node_table(std::string_view head) {
   for (std::size_t title = title_lines(head); title > 0; --title) base::take_until(head, '\n');
+  while (head.starts_with('#') || head.starts_with("sep=")) base::take_until(head, '\n');
   const std::string header = base::lower_case(base::take_until(head, '\n'));
   return header.contains("cpu_milli") && header.contains("memory_mib");
 }
@@ -347,6 +348,7 @@ Result<std::vector<ConfLine>> lines_of_node_table(base::TextSource text) {
   for (auto more = table->next(); !more || *more; more = table->next()) {
     if (!more) return more.error();
     if (auto whole = table->check_width(); !whole) return whole.error();
+    if (std::ranges::all_of(table->fields(), &std::string_view::empty)) continue;
     const auto millicpus = base::whole_number_in(field("cpu_milli"));
     if (!millicpus) return table->error("cpu_milli is not a whole number");
     const core::SourcePos where = table->error({}).where;

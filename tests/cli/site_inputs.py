@@ -374,6 +374,15 @@ class OtherWorkloads(InputTest):
             self.refuses(text + "Total|||8" + "|" * (header.count("|") - 3), ["jobs:6", "totals"])
             self.refuses(text.replace("13/5", "11/5"), ["jobs:4", "the day or the month"])
 
+    def test_a_table_of_nodes_may_have_a_title_but_no_totals(self):
+        jobs, rows = "submit,run_time,cpus\n0,60,8\n0,60,8\n", "a,8000,9000\n,,\nb,8000,9000\n"
+        for above in ("Our nodes,,\n,,\n", "# exported in May\n", "sep=,\n"):
+            self.write("nodes.csv", f"{above}sn,cpu_milli,memory_mib\n{rows}")
+            self.assertEqual(self.read(jobs, on="nodes.csv")["makespan_s"], 60)
+        self.write("nodes.csv", f"sn,cpu_milli,memory_mib\n{rows}Total,16000,18000\n")
+        self.fails(2, "sim", "run", "--workload", "jobs", "--platform", "nodes.csv",
+                   says=["nodes.csv:5", "totals"])
+
     def test_a_column_queue_that_holds_the_wait_names_no_partitions(self):
         for queue, partition in (("17", ""), ("3", "3")):
             self.read(f"submit,start,run_time,cpus,queue\n0,17,60,4,{queue}\n")
