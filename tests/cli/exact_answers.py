@@ -49,7 +49,7 @@ class TaskTables(ApiTest):
 
 class Times(ApiTest):
     def test_durations_are_seconds_and_dates_are_text(self):
-        total = self.document("check", "--report")["total"]
+        total = self.document("check", "--report", "--socket", self.socket)["total"]
         self.assertEqual((total["confirmed_core_s"], total["replica_core_s"]), (0, 0))
         alice = self.client("alice")
         alice.wait(alice.submit(JOB)[0])
@@ -67,7 +67,7 @@ class Recipients(ApiTest):
             self.assertIn("no user or account is named", done.stderr)
             self.refuses(404, "no user or account is named", "POST", "/credits/transfers", alice,
                          {"to": name, "amount": "5"})
-        self.assertNotIn("credit_transferred", [word for word, _ in self.facts()])
+        self.assertNotIn("credit_moved", [word for word, _ in self.facts()])
 
     def test_a_token_a_unix_account_or_a_grant_makes_a_recipient(self):
         alice = self.token("alice", "submit")
@@ -77,7 +77,7 @@ class Recipients(ApiTest):
         for name in ("alice", "nobody", "carol"):
             self.succeeds("credit", "transfer", name, 5)
         self.http("POST", "/credits/transfers", alice, {"to": getpass.getuser(), "amount": "5"})
-        self.assertEqual([word for word, _ in self.facts()].count("credit_transferred"), 4)
+        self.assertEqual([word for word, _ in self.facts()].count("credit_moved"), 4)
 
 
 if __name__ == "__main__":

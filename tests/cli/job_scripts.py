@@ -54,7 +54,8 @@ class Pipes(ScriptTest):
     def test_sigpipe_elsewhere_is_a_failure(self):
         for line in ("{0}", "x=$({0})", "echo | {0}"):
             with self.subTest(line):
-                self.assertIn("141", self.failure(line.format("sh -c 'kill -PIPE $$'") + "\n>out"))
+                script = line.format("sh -c 'kill -PIPE $$'") + "\necho 1 > out"
+                self.assertIn("SIGPIPE", self.failure(script))
 
     def test_a_script_keeps_its_interpreter_and_its_libraries(self):
         self.decided("#!/bin/bash -e\nfalse | cat > out", "accepted")

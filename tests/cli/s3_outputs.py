@@ -1,10 +1,14 @@
 """Outputs that go to S3, with SeaweedFS on loopback as the server and boto3 as the reader."""
 
+import base64
 import hashlib
+import http.client
+import http.server
 import json
 import os
 import socket
 import subprocess
+import threading
 import unittest
 from pathlib import Path
 
@@ -20,8 +24,6 @@ for one in s3.list_objects_v2(Bucket="results").get("Contents", []):
     got = s3.get_object(Bucket="results", Key=one["Key"])
     metadata = {name.lower(): value for name, value in got["Metadata"].items()}
     assert hashlib.sha256(got["Body"].read()).hexdigest() == metadata["nexa-sha256"]
-    head = s3.head_object(Bucket="results", Key=one["Key"], ChecksumMode="ENABLED")
-    assert "ChecksumSHA256" in head, one["Key"]
     found[one["Key"]] = [metadata["nexa-sha256"], metadata["nexa-verified"]]
 print(json.dumps(found))
 """
@@ -37,6 +39,34 @@ def free_ports(count):
 
 def digest(content):
     return hashlib.sha256(content).hexdigest()
+
+
+class CheckingProxy(http.server.BaseHTTPRequestHandler):
+    """Passes requests on to S3, and notes whether each upload has the checksum of its body."""
+
+    protocol_version = "HTTP/1.1"
+
+    def forward(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.command == "PUT":
+            checksum = base64.b64encode(hashlib.sha256(body).digest()).decode()
+            self.server.uploads.append((self.path,
+                                        self.headers["x-amz-checksum-sha256"] == checksum))
+        connection = http.client.HTTPConnection("127.0.0.1", self.server.s3_port)
+        connection.request(self.command, self.path, body, dict(self.headers))
+        reply = connection.getresponse()
+        content = reply.read()
+        connection.close()
+        self.send_response(reply.status)
+        self.send_header("ETag", reply.headers.get("ETag", ""))
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    do_HEAD = do_PUT = do_POST = do_DELETE = forward
+
+    def log_message(self, *_):
+        pass
 
 
 @unittest.skipUnless((TOOLS / "weed").exists(), "needs seaweedfs and boto3 in $NEXA_S3_TOOLS")
@@ -55,6 +85,7 @@ class Outputs(ApiTest):
                  "-ip.bind=127.0.0.1", f"-dir={self.folder}", "-master.volumeSizeLimitMB=256",
                  *(f"-{name}={port}" for name, port in zip(names, ports))],
                 cwd=self.folder, stdout=log, stderr=log)
+        self.s3_port = ports[0]
         self.addCleanup(weed.wait)
         self.addCleanup(weed.kill)
         self.variables = {"PATH": os.environ["PATH"], "HOME": str(self.folder), **KEYS,
@@ -136,6 +167,26 @@ client.export(2, "s3://results/cli/1")""")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.objects()["out.txt"], [digest(bytes(70_000_000)), "true"])
         self.export_in_parts()
+
+    def test_every_upload_and_part_has_a_checksum(self):
+        proxy = http.server.ThreadingHTTPServer(("127.0.0.1", 0), CheckingProxy)
+        proxy.s3_port, proxy.uploads = self.s3_port, []
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        self.addCleanup(proxy.server_close)
+        self.addCleanup(proxy.shutdown)
+        self.alice.wait(self.alice.submit({
+            **JOB, "script": "seq 9000000 > large; echo 1 > small", "outputs": ["large", "small"],
+            "resources": {"disk": "80 MiB"}})[0])
+        url = f"http://127.0.0.1:{proxy.server_port}"
+        done = self.remote("job", "result", 1, "-o", "s3://results/cli", AWS_ENDPOINT_URL=url)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(len(set(proxy.uploads)), 3)
+        done = self.python(f'import os; os.environ["NEXA_S3_ENDPOINT"] = "{url}"\n'
+                           'client.export(1, "s3://results/python")')
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertGreater(len(set(proxy.uploads)), 5)
+        self.assertEqual([path for path, has_checksum in proxy.uploads if not has_checksum], [])
+        self.assertEqual(len(self.objects()), 4)
 
     def export_in_parts(self):
         """The clients take turns after each rerun, and refuse another array."""
