@@ -48,6 +48,7 @@ struct RunArguments {
   std::string socket;
   std::string output;
   std::string archive;
+  bool with_environment = false;
   bool compare = false;
   std::uint32_t rerun = 0;
   bool is_dry_run = false;
@@ -251,7 +252,8 @@ class RunCommand {
                     "outputs", fmt::format("{} in {}", base::counted(written->names.size(), "file"),
                                            written->folder));
       if (!given_.archive.empty()) {
-        if (auto done = write_result_archive(client, job, given_.archive); !done) {
+        if (auto done = write_result_archive(client, job, given_.archive, given_.with_environment);
+            !done) {
           return done.error();
         }
         row["archive"] = given_.archive;
@@ -325,6 +327,9 @@ void add_run_command(CLI::App& root, CommandContext& context) {
   run->add_option("--archive", given->archive,
                   "Also write a signed archive of the result and its evidence")
       ->type_name("FILE.tar");
+  run->add_flag("--with-environment", given->with_environment,
+                "Put the values of the job's variables into the archive")
+      ->needs("--archive");
   run->add_flag("--compare", given->compare, "Accept the result only if an independent one agrees");
   run->add_option("--cluster", given->own.cluster, "Start a private nexad with this cluster file")
       ->type_name("FILE");
