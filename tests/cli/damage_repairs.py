@@ -7,7 +7,7 @@ import unittest
 
 import common
 from agent_lab import OFFSITE_JOB, Agent, AgentTest
-from daemon_lab import NEXAD, DaemonTest, wait_until
+from daemon_lab import FOUR_NODES, NEXAD, DaemonTest, wait_until
 
 DOSE = "name: dose\nscript: cp /input/dose out; echo read\ninputs: [dose]\ntime_limit: 1m\n"
 EXACT = DOSE + "outputs: [out]\n"
@@ -31,6 +31,8 @@ def cached(state, content):
 
 
 class Damage(DaemonTest):
+    cluster = FOUR_NODES.replace("fee: 0.025", "fee: 0.025, dispute_window: 1h")
+
     def setUp(self):
         super().setUp()
         common.need_sandbox()
@@ -144,6 +146,7 @@ class Records(Damage):
 
     def test_no_archive_takes_damage_and_a_backup_names_it(self):
         self.finished()
+        self.succeeds("credit", "statement")  # which brings the ledger up to date
         for option, name, text in (("--archive-ledger", "ledger.jsonl", b"amt"),
                                    ("--archive-log", "facts.jsonl", b"job_asked")):
             flip(self.state / name, text)

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/os/read_file.hpp"
+#include "daemon/log/fact_json.hpp"
 #include "daemon/log/fact_replay.hpp"
 #include "journal/ledger_statement.hpp"
 #include "tests/base/scratch.hpp"
@@ -107,6 +108,10 @@ class StateStoreTest : public ::testing::Test {
     return store.snapshot(store.cluster()->time()).has_value();
   }
 
+  static bool migrate(StateStore& store) {
+    return store.log().is_of_current_format() || store.close_segment().has_value();
+  }
+
   /// Two snapshots, and events after them.
   void work_with_snapshots() {
     for (int round = 0; round < 2; ++round) {
@@ -132,7 +137,7 @@ class StateStoreTest : public ::testing::Test {
       if (child == 0) {
         KillingStorage storage(kills + 1);
         auto store = open(storage);
-        ::_exit(store && (*store)->migrate() && snapshot(**store) ? 0 : 1);
+        ::_exit(store && migrate(**store) && snapshot(**store) ? 0 : 1);
       }
       ASSERT_EQ(::waitpid(child, &status, 0), child);
       ASSERT_TRUE(status == 0 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)) << kills;
@@ -142,7 +147,7 @@ class StateStoreTest : public ::testing::Test {
       EXPECT_FALSE((*store)->snapshot_fault()) << kills;
       EXPECT_EQ(answers_of(*(*store)->cluster()), answers) << kills;
       EXPECT_TRUE(text_of_file(state_.ledger()).starts_with(ledger)) << kills;
-      EXPECT_TRUE((*store)->migrate() && snapshot(**store)) << kills;
+      EXPECT_TRUE(migrate(**store) && snapshot(**store)) << kills;
     }
     EXPECT_GT(kills, 12);
   }
@@ -295,10 +300,16 @@ TEST_F(StateStoreTest, LosesNothingIfKilledAtAnyPointOfASnapshot) {
 
 TEST_F(StateStoreTest, LosesNothingIfKilledAtAnyPointOfAMigration) {
   work(70);
-  const std::string log = text_of_file(state_.facts());
-  std::ofstream(state_.facts()) << R"({"schema":"nexa.facts/1"})" << log.substr(log.find('\n'));
+  const std::uint64_t events = store_->log().facts();
+  std::string log = "{\"schema\":\"nexa.facts/1\"}\n";
+  ASSERT_TRUE(read_facts(state_.facts(), [&](RecordedFact&& fact, int /*line*/) {
+    log += to_line(fact);
+    return core::Result<void>();
+  }));
+  std::ofstream(state_.facts()) << log;
   expect_no_loss_at_any_kill();
-  EXPECT_TRUE(text_of_file(state_.facts()).starts_with(log));
+  EXPECT_EQ(text_of_file(closed_segment_path(state_.facts(), events)), log);
+  EXPECT_EQ(verify_log(state_.facts(), events)->without_checksum, 0U);
 }
 
 TEST_F(StateStoreTest, ReadsFromTheFileTheStatementsThatWholeBooksGive) {
@@ -308,7 +319,7 @@ TEST_F(StateStoreTest, ReadsFromTheFileTheStatementsThatWholeBooksGive) {
   for (std::uint32_t number = 1; number <= 30; ++number) {
     const ledger::AccountId account{number};
     const ledger::Statement whole = ledger::statement(books, account, since, core::never);
-    const auto read = journal::read_statement(state_.ledger(), store_->cluster()->entries(),
+    const auto read = journal::read_statement(state_.ledger(), store_->ledger().committed_end(),
                                               std::string(books.names()[account]), since);
     ASSERT_TRUE(read);
     EXPECT_EQ(read->statement.opening, whole.opening);
