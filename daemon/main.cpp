@@ -63,10 +63,12 @@ namespace {
 int run_check(const std::string& state) {
   const nexa::daemon::StateReport report = nexa::daemon::check_state(state);
   for (const std::string& line : report.checked) std::printf("%s\n", line.c_str());
+  for (const std::string& what : report.unknown)
+    std::printf("unknown, for lack of checksums: %s\n", what.c_str());
   std::fflush(stdout);
   for (const nexa::core::Error& damage : report.damage) print_error(damage);
   if (!report.damage.empty()) return exit_failed;
-  std::puts("no damage found");
+  std::puts(report.unknown.empty() ? "no damage found" : "no damage found in the rest");
   return 0;
 }
 

@@ -150,6 +150,7 @@ Result<void> LedgerLines::read_body(const TakeAccount& take_account,
                                     const TakePending& take_pending) {
   if (opening_.is_empty()) return {};
   base::Sha256Stream digest;
+  Result<void> taken;  // damage explains its error, and takes precedence
   std::string line;
   for (std::uint64_t bytes = 0; bytes < opening_.body_bytes; bytes += line.size() + 1) {
     const auto more = lines_.next(line);
@@ -158,13 +159,13 @@ Result<void> LedgerLines::read_body(const TakeAccount& take_account,
     digest.add(line);
     digest.add("\n");
     if (line.starts_with('{')) {
-      if (auto done = take_pending ? take_pending(line) : Result<void>(); !done) return done;
+      if (taken && take_pending) taken = take_pending(line);
     } else if (take_account && !take_account_line(line, take_account)) {
       return damaged_opening(path_);
     }
   }
   if (digest.finish() != opening_.body_digest) return damaged_opening(path_);
-  return {};
+  return taken;
 }
 
 Result<bool> LedgerLines::next(std::string& line) {

@@ -57,7 +57,7 @@ Result<Proof> prove(const std::string& journal, const ledger::TreeHead& tree,
           ErrorCode::conflict,
           base::in_quotes(journal) + " ends after " + std::to_string(frontier.size()) +
               " entries, but the checkpoint covers " + std::to_string(tree.size),
-          "run 'nexa ledger verify' for details");
+          "it is damaged, or is an older copy; run 'nexa ledger verify' for details");
     }
     if (frontier.size() == place) proof.line = line;
     const core::Digest leaf = ledger::leaf_hash(base::sha256_of_parts, line);
@@ -66,10 +66,11 @@ Result<Proof> prove(const std::string& journal, const ledger::TreeHead& tree,
     if (frontier.size() == place) before = frontier;
   }
   if (frontier.root() != tree.root) {
-    return core::make_error(ErrorCode::conflict,
-                            "the first " + std::to_string(tree.size) + " entries of " +
-                                base::in_quotes(journal) + " do not match the checkpoint",
-                            "run 'nexa ledger verify' for details");
+    return core::make_error(
+        ErrorCode::conflict,
+        "the first " + std::to_string(tree.size) + " entries of " + base::in_quotes(journal) +
+            " do not match the checkpoint",
+        "it is damaged, or is another ledger; run 'nexa ledger verify' for details");
   }
   auto next = roots.roots().begin();
   for (const ledger::LeafRange& range : ranges)
