@@ -32,11 +32,12 @@ class Secrets:
                 "resources": {"memory": "64 MiB", "disk": "16 MiB"},
                 "environment": {"KEY": self.secret, "EMPTY": ""}, **keys}
 
-    def submitted(self, **keys):
-        return self.submit(json.dumps({"name": "fit", **self.job(**keys)}))
+    def new_job(self, **keys):
+        file = self.write("job.yaml", json.dumps({"name": "fit", **self.job(**keys)}))
+        return self.document("submit", file)["jobs"][0]["job"]
 
     def accepted_job(self, **keys):
-        job = self.submitted(**keys)
+        job = self.new_job(**keys)
         self.assert_had_secret(job)
         return job
 
@@ -77,17 +78,17 @@ class Secrets:
 
     def run_each_kind_of_job(self):
         """A job, an array and a workflow, with an archive of each job. Returns the jobs."""
-        self.submitted()
-        self.submitted(array={"values": [1, 2]})
+        self.new_job()
+        self.new_job(array={"values": [1, 2]})
         # So long that it is uploaded.
-        padding = "\n#" + "x" * 100_000
-        steps = {f"step{n}": self.job(script=PROOF + padding) for n in range(6)}
+        padding = "\n#" + "x" * 60_000
+        steps = {f"step{n}": self.job(script=PROOF + padding) for n in range(10)}
         steps["tasks"] = self.job(array={"values": {"N": [1, 2]}, "name_by": "N"})
-        flow = self.write("flow.yaml", json.dumps({"name": "flow", "steps": steps}))
+        flow = self.write("flow.yaml", json.dumps({"name": "flow", "steps": steps}, indent=1))
         self.succeeds("submit", flow, "--dry-run")
         self.succeeds("submit", flow)
         jobs = [row["job"] for row in self.document("queue", "--all", "--tasks")["jobs"]]
-        self.assertEqual(len(jobs), 11)
+        self.assertEqual(len(jobs), 15)
         (self.folder / "archives").mkdir()
         for job in jobs:
             self.assert_had_secret(job)
@@ -97,6 +98,8 @@ class Secrets:
 
 
 class VirtualNodes(Secrets, ApiTest):
+    cluster = FOUR_NODES.replace("fee: 0.025", "fee: 0.025, dispute_window: 1d")
+
     def test_after_a_purge_no_file_has_the_secret(self):
         jobs = self.run_each_kind_of_job()
         self.back_up("before")
@@ -180,8 +183,8 @@ class VirtualNodes(Secrets, ApiTest):
     def held_job(self):
         """A job that starts when the gate opens."""
         gate = self.new_gate()
-        first = self.submitted(script=f"{gate}; echo 1 > r", environment={})
-        return gate, self.submitted(after=[first])
+        first = self.new_job(script=f"{gate}; echo 1 > r", environment={})
+        return gate, self.new_job(after=[first])
 
     def test_a_cancelled_job_is_submitted_again_with_its_values(self):
         gate, job = self.held_job()
@@ -210,20 +213,16 @@ class VirtualNodes(Secrets, ApiTest):
         self.assertEqual({node["state"] for node in self.document("node", "list")["nodes"]}, {"up"})
 
     def test_no_node_is_blamed_for_a_rerun_whose_values_are_gone(self):
-        gate = self.new_gate()
         job = self.accepted_job()
-        blocker = self.submitted(script=f"{gate}; echo 1 > r", environment={}, tier="hpc",
-                                 resources={"cores": 2}, redundancy={"target_nresults": 1,
-                                                                     "min_quorum": 1})
-        gate.wait_for_replicas(1)
+        self.succeeds("node", "drain", "hpc-1")  # the only node that may settle a dispute
         self.succeeds("dispute", "open", job)
         (self.state / f"environments/0/{job}").unlink()
-        gate.open()
-        self.wait_for([blocker])
+        self.succeeds("node", "drain", "hpc-1", "--undo")
         wait_until(lambda: any(word == "replica_lost" for word, _ in self.facts()))
         self.assertEqual({fact["ending"] for word, fact in self.facts() if word == "replica_lost"},
                          {"aborted"})
         self.assert_had_secret(job)
+        self.assertEqual({node["state"] for node in self.document("node", "list")["nodes"]}, {"up"})
 
     def test_a_restored_job_names_the_values_that_the_backup_lacks(self):
         gate, job = self.held_job()
@@ -257,8 +256,8 @@ class Retention(Secrets, ApiTest):
 
     def check_limit(self, limit):
         gate = self.new_gate()
-        first = self.submitted(script=f"{gate}; {PROOF}")
-        self.succeeds("cancel", self.submitted(after=[first]))
+        first = self.new_job(script=f"{gate}; {PROOF}")
+        self.succeeds("cancel", self.new_job(after=[first]))
         gate.open()
         self.assert_had_secret(first)
         self.write("cluster.yaml", self.cluster + f"retention: {{{limit}: {{max_age: 1s}}}}\n")
