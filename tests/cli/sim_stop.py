@@ -232,9 +232,10 @@ class UnwritableOutputs(CommandTest):
         self.refuses("--event-log", "/dev/full", says="No space left on device")
 
     def test_an_older_file_survives_a_run_that_fails(self):
-        self.write("r.html", "older")
+        older = "<!doctype html><title>nexapod simulation report</title>older"
+        self.write("r.html", older)
         self.refuses("--report", "r.html", "--event-log", "/dev/full", says="/dev/full")
-        self.assertEqual((self.folder / "r.html").read_text(encoding="utf-8"), "older")
+        self.assertEqual((self.folder / "r.html").read_text(encoding="utf-8"), older)
 
     def test_a_summary_that_cannot_be_printed_is_an_error(self):
         for words in (["sim", "run", "--workload", TRACE, "--platform", "cores:100"],

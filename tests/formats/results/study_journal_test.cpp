@@ -115,7 +115,7 @@ TEST(StudyJournal, RefusesAnotherKindOfFile) {
   const Scratch scratch;
   const auto journal = StudyJournal::read(scratch.file("notes.txt", "buy milk\n"));
   ASSERT_FALSE(journal);
-  EXPECT_EQ(journal.error().code, core::ErrorCode::corrupt);
+  EXPECT_EQ(journal.error().code, core::ErrorCode::invalid_argument);
 }
 
 }  // namespace
