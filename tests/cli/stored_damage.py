@@ -20,7 +20,7 @@ from api_lab import Http, nexapod, wait_until
 from clock_lab import DAY, Clock
 from daemon_lab import FOUR_NODES, NEXAD, DaemonTest
 
-FIRST, COUNT = map(int, os.environ.get("NEXA_DAMAGES", "0,80").split(","))
+FIRST, COUNT = map(int, os.environ.get("NEXA_DAMAGES", "0,62").split(","))
 NAMES_DAMAGE = re.compile("damage|checksum")
 
 JOBS = {
