@@ -255,7 +255,7 @@ Json job_json(const Cluster& cluster, const JobRecord& job) {
   Json json = row_json(cluster, job);
   json["description"] =
       Json::parse(formats::to_json(formats::job::with_listed_tasks(job.description)));
-  json["description"]["environment"] = hidden_environment(job);
+  json["description"]["environment"] = hidden_environment(cluster, job);
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quote"] = quote_json(job.plan.quote);
   if (!job.provider.empty()) json["provider"] = job.provider;

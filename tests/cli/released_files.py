@@ -404,6 +404,16 @@ class Release030Workflows(Served, DaemonTest):
             for name in ("snapshot", "history.db", "lists.db"):
                 (self.state / name).unlink()
 
+    def test_the_values_in_an_old_contract_reach_an_archive_only_on_request(self):
+        self.serve()
+        owner = ("--server", self.url, "--token", self.expected["token"])
+        task = next(row["job"] for row in self.document("queue", "--all", "--tasks")["jobs"]
+                    if row["name"] == "done.fit")
+        self.succeeds(*owner, "job", "result", task, "--archive", "plain.tar")
+        self.succeeds(*owner, "job", "result", task, "--archive", "open.tar", "--with-environment")
+        self.assertEqual([b'"D":"1"' in (self.folder / name).read_bytes()
+                          for name in ("plain.tar", "open.tar")], [False, True])
+
     def test_a_changed_step_reads_the_stored_results(self):
         common.need_sandbox()
         self.serve()
