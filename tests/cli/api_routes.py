@@ -77,7 +77,7 @@ class Routes(ApiTest):
             "agent.finish": (own, {"sha256": "0" * 64}),
             "credit.balance": ({"account": "alice"}, None),
             "credit.statement": ({"account": "alice"}, None),
-            "credit.transfer": ({}, {"to": "carol", "amount": "1"}),
+            "credit.transfer": ({}, {"to": "nobody", "amount": "1"}),
             "credit.grant": ({}, {"user": "carol", "amount": "1"}), "dispute.open": ({}, job),
             "check.attestation": ({"slurm_job": "7"}, None),
             "check.repeat": ({"slurm_job": "7"}, {"nodes": "cpu-1"}),

@@ -150,7 +150,7 @@ class Differences(ResultTest):
         self.assertNotIn("standard error", self.accepted("echo 1 > out", "outputs: [out]").stderr)
 
     def test_a_harmless_line_does_not_hide_the_error_of_another_task(self):
-        script = "echo loaded >&2; [ $NEXA_ARRAY_INDEX != 2 ] || cat gone | cat; echo 1 > out"
+        script = "echo loaded >&2; [ $NEXA_ARRAY_INDEX != 2 ] || cat gone || :; echo 1 > out"
         said = self.accepted(script, "outputs: [out]\narray: 0-3").stderr
         self.assertEqual(said.count("standard error: loaded"), 1, said)
         self.assertIn("standard error: cat: gone", said)
