@@ -38,8 +38,8 @@ class FlowTest(DaemonTest):
 class HiddenErrors(FlowTest):
     def test_each_step_shows_its_error_message_once(self):
         tasks = {"values": {"s": ["x", "y", "z"]}}
-        done = self.run_file(self.flow(a=step("cat lost | sort > r", array=tasks),
-                                       b=step("cat gone | wc -l > r", array=tasks)), "out")
+        done = self.run_file(self.flow(a=step("cat lost > r || :", array=tasks),
+                                       b=step("cat gone || echo 0 > r", array=tasks)), "out")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(done.stderr.count("'r' is empty, and the job wrote"), 1, done.stderr)
         self.assertEqual(done.stderr.count("standard error: cat: gone"), 1, done.stderr)
