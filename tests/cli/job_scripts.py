@@ -45,6 +45,8 @@ class Pipes(ScriptTest):
                  "if yes | grep -q y; then echo found; else echo missed; fi": "found",
                  "! yes | grep -q y || echo negated": "negated",
                  "(shopt -s lastpipe; yes f | read -r x; echo $x)": "f",
+                 "{ seq 999999; echo done > w; } | head -0; cat w": "done",
+                 "sh -c 'yes g; exit $?' | head -1": "g",
                  "false | cat || echo caught": "caught",
                  "(set +o pipefail; false | echo lenient)": "lenient",
                  "echo ${LD_PRELOAD-none}:$#": "none:0"}
@@ -52,7 +54,8 @@ class Pipes(ScriptTest):
         self.assertEqual(out.read_text().split(), list(lines.values()))
 
     def test_sigpipe_elsewhere_is_a_failure(self):
-        for line in ("{0}", "x=$({0})", "echo | {0}"):
+        for line in ("{0}", "x=$({0})", "echo | {0}", "{0} | sort", "({0}; echo late) | sort",
+                     "bash -eo pipefail -c 'yes | head -1; echo late' | sort"):
             with self.subTest(line):
                 script = line.format("sh -c 'kill -PIPE $$'") + "\necho 1 > out"
                 self.assertIn("SIGPIPE", self.failure(script))

@@ -4,13 +4,15 @@
 // the writer dies of SIGPIPE. No option or trap of a shell changes the status of a pipeline. So
 // this library reports such a writer to the shell as successful.
 //
-// A writer is a child that the shell forks right after it has opened a pipe, and for which it then
-// starts a reader. It starts none for `$(...)`. Any other child keeps its status, so that
-// `while :; do cat file; done | head` ends.
+// The status alone is no proof: in `bash pipeline.sh | sort`, the script may have aborted on a pipe
+// of its own. So each writer gets a parent that holds the pipe open, and looks at it when the
+// writer has ended. If it has no reader then, the reader has left without waiting for the end.
 //
 // The library has no C++ runtime and no versioned symbols, so that any C library can load it.
 
 #include <dlfcn.h>
+#include <poll.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,15 +20,12 @@
 
 namespace {
 
-constexpr int most_writers = 4096;
+constexpr int signal_status = 128;
 
-struct Children {
-  bool has_new_pipe;
-  pid_t without_reader;
-  int count;
-  pid_t writers[most_writers];  // NOLINT(*-avoid-c-arrays): there is no C++ runtime.
-};
-Children children;
+int new_pipe = -1;  ///< the write end that the next child may make its output
+int own_pipe = -1;  ///< the same in that child
+/// How many more children of a writer may lose their reader. The limit ends an endless loop.
+int excuses = 0;
 
 template <class Function>
 Function* replaced(const char* name) {
@@ -38,23 +37,56 @@ auto* const real_pipe = replaced<int(int*)>("pipe");
 auto* const real_fork = replaced<pid_t()>("fork");
 auto* const real_dup2 = replaced<int(int, int)>("dup2");
 
-void note_reader() {
-  if (children.without_reader > 0 && children.count < most_writers)
-    children.writers[children.count++] = children.without_reader;
-  children.without_reader = 0;
+/// Whether a child has ended because nobody reads this process's output.
+bool has_lost_its_reader(int status) {
+  // A subshell or a script passes the signal on as its exit status.
+  const bool got_sigpipe =
+      WIFSIGNALED(status) ? WTERMSIG(status) == SIGPIPE
+                          : WIFEXITED(status) && WEXITSTATUS(status) == signal_status + SIGPIPE;
+  pollfd output{STDOUT_FILENO, 0, 0};
+  return got_sigpipe && ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0;
 }
 
+/// Any other end of a pipe would keep a SIGPIPE or an end of file from its process.
+void close_all_but_output() {
+  ::close(STDIN_FILENO);
+  if (::syscall(SYS_close_range, STDERR_FILENO, ~0U, 0) == 0) return;
+  constexpr int most_descriptors = 1024;  // before Linux 5.9
+  for (int descriptor = STDERR_FILENO; descriptor < most_descriptors; ++descriptor)
+    ::close(descriptor);
+}
+
+/// All `signals` are blocked.
+[[noreturn]] void supervise(pid_t writer, const sigset_t& signals) {
+  close_all_but_output();
+  int status = 0;
+  while (::wait4(writer, &status, WNOHANG, nullptr) == 0) {
+    // The shell knows only this process. Others signal the writer itself.
+    siginfo_t sent{};
+    const int number = ::sigwaitinfo(&signals, &sent);
+    if (number > 0 && number != SIGCHLD && sent.si_pid == ::getppid()) ::kill(writer, number);
+  }
+  if (has_lost_its_reader(status)) ::_exit(0);
+  ::_exit(WIFSIGNALED(status) ? signal_status + WTERMSIG(status) : WEXITSTATUS(status));
+}
+
+/// Returns in the writer. Without a further process, plain `pipefail` applies.
+void become_supervised_writer() {
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_BLOCK, &all, &before);  // NOLINT(concurrency-mt-unsafe): one thread
+  if (const pid_t writer = real_fork(); writer > 0) supervise(writer, all);
+  ::sigprocmask(SIG_SETMASK, &before, nullptr);  // NOLINT(concurrency-mt-unsafe)
+  excuses = 1000;
+}
+
+/// In `{ cat a; work; } | head`, `set -e` must not skip the work, since the pipe will succeed.
 pid_t wait_for_child(pid_t wanted, int* status, int options, rusage* usage) {
   const pid_t child = ::wait4(wanted, status, options, usage);
-  if (child <= 0 || status == nullptr || WIFSTOPPED(*status) || WIFCONTINUED(*status)) return child;
-  if (child == children.without_reader) children.without_reader = 0;
-  for (int i = 0; i < children.count; ++i) {
-    if (children.writers[i] != child) continue;
-    children.writers[i] = children.writers[--children.count];
-    // A subshell or a script passes the signal on as its exit status.
-    if (WIFSIGNALED(*status) ? WTERMSIG(*status) == SIGPIPE : WEXITSTATUS(*status) == 128 + SIGPIPE)
-      *status = 0;
-    break;
+  if (child > 0 && status != nullptr && excuses > 0 && has_lost_its_reader(*status)) {
+    --excuses;
+    *status = 0;
   }
   return child;
 }
@@ -66,24 +98,31 @@ pid_t wait_for_child(pid_t wanted, int* status, int options, rusage* usage) {
   type nexa_##name parameters
 
 NEXA_REPLACE(int, pipe, (int* ends)) {
-  children.has_new_pipe = true;
-  return real_pipe(ends);
+  const int status = real_pipe(ends);
+  if (status == 0) new_pipe = ends[1];
+  return status;
+}
+
+// A here-document is a pipe without a child, and its descriptor may be used again.
+NEXA_REPLACE(int, close, (int descriptor)) {
+  if (descriptor == new_pipe) new_pipe = -1;
+  if (descriptor == own_pipe) own_pipe = -1;
+  return static_cast<int>(::syscall(SYS_close, descriptor));
 }
 
 NEXA_REPLACE(pid_t, fork, ()) {
   const pid_t child = real_fork();
-  if (child < 0) return child;
-  note_reader();
-  if (child == 0) children.count = 0;
-  if (children.has_new_pipe) children.without_reader = child;
-  children.has_new_pipe = false;
+  if (child == 0) own_pipe = new_pipe;
+  if (child >= 0) new_pipe = -1;
   return child;
 }
 
-// With bash's option `lastpipe`, the shell itself is the reader.
 NEXA_REPLACE(int, dup2, (int from, int to)) {
-  if (to == STDIN_FILENO) note_reader();
-  return real_dup2(from, to);
+  const int status = real_dup2(from, to);
+  if (status != STDOUT_FILENO) return status;
+  if (from == own_pipe) become_supervised_writer();
+  own_pipe = -1;
+  return status;
 }
 
 NEXA_REPLACE(pid_t, waitpid, (pid_t wanted, int* status, int options)) {
