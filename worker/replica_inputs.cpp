@@ -35,6 +35,7 @@ Result<void> verify_inputs(const protocol::ReplicaTask& task) {
           "the stored file behind the input '" + input.name + "' differs from the accepted result",
           "it is damaged; submit the job again, and if that fails too, the earlier job");
     }
+    if (!digest) return digest.error();
     return core::make_error(core::ErrorCode::refused,
                             "the stored copy of the input '" + input.name + "' is damaged",
                             "submit the job again");

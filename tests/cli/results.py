@@ -185,6 +185,7 @@ class StoredFiles(ResultTest):
         self.assertEqual((self.folder / "o/out.txt").read_text(), "1\n2\n")
         with tarfile.open(self.folder / "a.tar") as archive:
             self.assertEqual(archive.extractfile("out.txt").read(), b"1\n2\n")
+        (first / "out.txt").write_text("9\n9\n")  # nexad may have repaired it
         (second / "out.txt").chmod(0o700)
         self.refused("have changed")
         shutil.rmtree(self.folder / "st/jobs/1")

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "base/tree/output_tree.hpp"
 #include "tests/worker/replica_runner.hpp"
 
@@ -69,7 +70,10 @@ TEST_P(Escape, NothingCanBeWrittenOutside) {
       "  (echo 1 > \"$f\") 2>/dev/null && echo \"$f\"; done\n"
       "chmod 777 /input/in /usr 2>/dev/null && echo chmod\n"
       "echo end");
-  task.inputs = {{.name = "in", .path = input, .sha256 = {}, .executable = false}};
+  task.inputs = {{.name = "in",
+                  .path = input,
+                  .sha256 = base::sha256_file(input).value(),
+                  .executable = false}};
   // The first process of the sandbox is the job's own.
   EXPECT_EQ(said(task), "/proc/1/oom_score_adj\nend\n");
   EXPECT_EQ(base::testing::bytes_of(input), "input\n");

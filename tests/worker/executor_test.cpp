@@ -147,7 +147,10 @@ TEST_P(Executor, InputsAreThereAndCanBeExecutedWhereTheyShould) {
   fs::permissions(program, fs::perms(0444));
   task.inputs = {
       {.name = "a/text", .path = text, .sha256 = base::sha256("input\n"), .executable = false},
-      {.name = "program", .path = program, .sha256 = {}, .executable = true}};
+      {.name = "program",
+       .path = program,
+       .sha256 = base::sha256_file(program).value(),
+       .executable = true}};
   const Executed executed = runner_.execute(task);
   const protocol::ReplicaReveal reveal = executed.reveal();
   EXPECT_EQ(executed.text("outputs/out"), "input\n/input\n");
@@ -155,6 +158,16 @@ TEST_P(Executor, InputsAreThereAndCanBeExecutedWhereTheyShould) {
   ASSERT_EQ(attestation.materials.size(), 2);
   EXPECT_EQ(attestation.materials[0].name, "a/text");
   EXPECT_EQ(attestation.materials[0].sha256, base::sha256("input\n"));
+}
+
+TEST_P(Executor, AnInputWithAnotherDigestIsNamedAndNotUsed) {
+  protocol::ReplicaTask task = runner_.task("cp /input/dose out", "out");
+  task.inputs = {{.name = "dose",
+                  .path = runner_.scratch().file("dose", "1300"),
+                  .sha256 = base::sha256("1200")}};
+  const protocol::ReplicaFailure failure = runner_.execute(task).failure();
+  EXPECT_EQ(failure.how, protocol::FailedHow::unavailable);
+  EXPECT_NE(failure.message.find("'dose' is damaged"), std::string::npos) << failure.message;
 }
 
 TEST_P(Executor, AMissingInputIsTheNodesFault) {
