@@ -119,11 +119,14 @@ Json assignment_json(const EventSink& events, const Backends& backends, core::No
 }
 
 /// An agent asks about its cached inputs whenever `purges` changes.
-void add_purges(Json& reply, const Cluster& cluster, std::vector<std::uint32_t> jobs) {
+void add_purges(Json& reply, const EventSink& events, std::vector<std::uint32_t> jobs) {
+  const Cluster& cluster = events.cluster();
   std::erase_if(jobs, [&](std::uint32_t id) {
     const JobRecord* const job = cluster.find(core::JobId{id});
     return job != nullptr && !(job->purged && job->purged->outputs);
   });
+  // A damaged record only costs a download, and must not cost the agent its heartbeats.
+  events.damage().unreadable_record.reset();
   reply["purges"] = cluster.purge_count();
   base::JsonRecord record(reply);
   protocol::job_ids_field(record, "purged_jobs", jobs);
@@ -179,7 +182,7 @@ void call_agent_heartbeat(Call&& call) {
       [&events, &backends = call.backends, node, responder = call.responder,
        cached = heartbeat.cached_jobs] {
         Json reply = assignment_json(events, backends, node);
-        add_purges(reply, events.cluster(), cached);
+        add_purges(reply, events, cached);
         responder->answer(CallAnswer{std::move(reply), {}});
       });
   if (!taken) return refuse(call, taken.error());

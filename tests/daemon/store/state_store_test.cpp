@@ -41,6 +41,10 @@ class KillingStorage final : public base::Storage {
     change();
     return base::posix_storage().rename(from, to);
   }
+  Result<void> link(const std::string& from, const std::string& to) override {
+    change();
+    return base::posix_storage().link(from, to);
+  }
   Result<void> sync_folder_of(const std::string& /*path*/) override {
     return change(), Result<void>();
   }
