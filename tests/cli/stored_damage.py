@@ -208,7 +208,8 @@ class StoredDamage(Http, DaemonTest):
         path = self.state / name
         data = bytearray(path.read_bytes())
         if rng.random() < 0.3:
-            del data[rng.randrange(len(data)):]
+            # A key is the same without its last line break.
+            del data[rng.randrange(len(data) - name.endswith(".key")):]
             how = f"truncated to {len(data)} bytes"
         else:
             bit = rng.randrange(8 * len(data))
@@ -225,8 +226,11 @@ class StoredDamage(Http, DaemonTest):
         checked = self.check(self.state)
         # A handshake for each request would take most of the time.
         self.uses_tls = name.startswith("keys/tls")
-        # These must only be readable and fit together. Clients pin the public key.
-        faults = [] if checked.returncode == 1 or self.uses_tls else ["--check finds nothing"]
+        # The TLS files must only be readable and fit together. Clients pin the public key.
+        is_found = checked.returncode == 1 or self.uses_tls
+        # After a crash the ledger may lag anyway, and nexad completes it from the event log.
+        is_found |= name == "ledger.jsonl" and "nexad will append" in checked.stdout
+        faults = [] if is_found else ["--check finds nothing"]
         os.truncate(self.folder / "nexad.log", 0)
         try:
             self.start_daemon()
