@@ -70,6 +70,15 @@ bool is_of_lost_replica(const std::string& folder, const JobRecord& job,
           result->binding->contract != job.plan.contract_digest);
 }
 
+/// A replica without its input or variables would count against its node, if others have had them.
+/// Otherwise all replicas fail alike, and so does the job. Only `software` is the node's own.
+bool is_fault_of_nexad(const EventSink& events, const JobRecord& job, const ReplicaLost& lost) {
+  const auto has_result = [](const ReplicaRecord& one) { return one.commitment.has_value(); };
+  return lost.how == to_text(protocol::FailedHow::unavailable) &&
+         (job.decided || job.control || std::ranges::any_of(job.replicas, has_result)) &&
+         (job.description.software.empty() || !environment_of_run(events, job));
+}
+
 }  // namespace
 
 ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped) {
@@ -138,9 +147,7 @@ void record_end(EventSink& events, const core::ReplicaAttempt& key,
   if (lost != nullptr && lost->message.size() > longest_failure_message) {
     lost->message = base::plain_line(lost->message.substr(0, longest_failure_message));
   }
-  // No node is at fault if nexad lacks the values for an audit or a retest.
-  if (lost != nullptr && (job->decided || job->control) &&
-      lost->how == to_text(protocol::FailedHow::unavailable) && !environment_of_run(events, *job))
+  if (lost != nullptr && is_fault_of_nexad(events, *job, *lost))
     lost->ending = coordinator::ReplicaEnding::aborted;
   if (lost == nullptr || !retry || !retry(*lost)) static_cast<void>(events.tell(left).has_value());
 }

@@ -175,6 +175,8 @@ class Agents(AgentTest):
         after = self.document("job", "verdict", job)
         self.assertEqual([replica["state"] for replica in after["replicas"][:2]], ["valid"] * 2)
         self.assertEqual(after["digest"], before["digest"])
+        self.assertNotIn("error", [members["ending"] for word, members in self.facts()
+                                   if word == "replica_lost"])
         done = subprocess.run([NEXAD, "--check", "--state", self.state], capture_output=True,
                               text=True, timeout=60, check=False)
         self.assertIn(f"the input 'dose' of job {job}", done.stderr)
