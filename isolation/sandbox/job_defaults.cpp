@@ -12,11 +12,11 @@ namespace {
 constexpr const char* shell_launcher = R"(if [ -x /bin/bash ]; then
   [ /bin/sh -ef /bin/dash ] && set -- "$1" -s || set -- "$1" -u
   set -- "$1" /bin/bash "shopt $2 xpg_echo; shopt -s inherit_errexit 2>&-;"
-elif (set -o pipefail) 2>&-; then
+elif LD_PRELOAD=$1 /bin/sh -c 'set -o pipefail; while echo; do :; done | :' 2>&-; then
   set -- "$1" /bin/sh ""
 else
   [ -n "$2" ] || exec /bin/sh -eu "$0"
-  echo "/bin/sh cannot report a failure in a pipe: add bash, or start the script with #!/bin/sh" >&2
+  echo "/bin/sh cannot tell a failed pipe from SIGPIPE: add bash, or start with #!/bin/sh" >&2
   exit 2
 fi
 export LD_PRELOAD="${LD_PRELOAD-}:$1"

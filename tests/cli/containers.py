@@ -141,8 +141,12 @@ class Containers(daemon_lab.DaemonTest):
         self.assertEqual(self.output_of(number), "opt/dev/dev/tool\nopt/envs/dev/tool\n")
         self.assertFalse(incomplete.exists())
 
-    def test_a_failure_in_a_pipe_fails_a_script_without_bash(self):
-        self.assertEqual(self.run_job(job(self.image, ["cat lost | cat > out.txt"]))[1], "failed")
+    def test_a_static_shell_runs_a_pipe_only_if_the_script_names_it(self):
+        """With its pipefail, `if yes | grep -q y` would take the wrong branch."""
+        number, state = self.run_job(job(self.image, ["cat lost | cat > out.txt"]))
+        self.assertEqual(state, "failed")
+        self.assertIn("start with #!/bin/sh", self.nexa("job", "verdict", number).stdout)
+        self.accepted(job(self.image, ["#!/bin/sh", "id | cat > out.txt"]))
 
     def test_a_damaged_copy_gives_no_result_and_is_unpacked_again(self):
         motd = job(self.image, ["cat /etc/motd > out.txt"])
