@@ -234,7 +234,7 @@ void EventSink::delete_what_is_purged() {
 }
 
 ReplicaFiles EventSink::files_of(const JobRecord& job, const ReplicaRecord& replica) const {
-  return {state_, {job.id, replica.replica, replica.attempt}, readers_, store_->damage()};
+  return {state_, job, replica, readers_, store_->damage()};
 }
 
 void EventSink::finish_writing() {

@@ -35,9 +35,9 @@ JobFilesCheck::JobFilesCheck(const StateFolder& state, const Cluster& cluster, c
   if (cluster.may_run_again(job)) needed_inputs_ = job.description.inputs;
   for (const ReplicaRecord& replica : job.replicas) {
     if (replica.phase == ReplicaPhase::on_node || (purged_.outputs && purged_.logs)) continue;
-    replicas_.push_back(
-        {replica.replica, ReplicaFiles(state, {job.id, replica.replica, replica.attempt}, readers),
-         replica.digest, job.phase() == JobPhase::accepted && !job.control && replica.agrees()});
+    replicas_.push_back({replica.replica, ReplicaFiles(state, job, replica, readers),
+                         replica.digest,
+                         job.phase() == JobPhase::accepted && !job.control && replica.agrees()});
   }
 }
 

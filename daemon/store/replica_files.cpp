@@ -79,6 +79,14 @@ ReplicaFiles::ReplicaFiles(const StateFolder& state, const core::ReplicaAttempt&
   reading_ = at_last_copy([readers, job = key.job] { readers->remove(job); });
 }
 
+ReplicaFiles::ReplicaFiles(const StateFolder& state, const JobRecord& job,
+                           const ReplicaRecord& replica,
+                           const std::shared_ptr<FileReaders>& readers,
+                           std::shared_ptr<DamageLog> damage)
+    : ReplicaFiles(state, {job.id, replica.replica, replica.attempt}, readers, std::move(damage)) {
+  has_committed_ = replica.commitment && !(job.purged && job.purged->outputs && job.purged->logs);
+}
+
 bool ReplicaFiles::is_packed() const {
   return ::access(directory_.c_str(), F_OK) != 0 && ::access(pack_.c_str(), F_OK) == 0;
 }
@@ -87,7 +95,7 @@ core::Error ReplicaFiles::damaged(const std::string& what) const {
   if (damage_) damage_->suspect({StoredPart::job, key_.job});
   return core::make_error(
       core::ErrorCode::corrupt,
-      fmt::format("the stored copy of {} of replica {} of job {} is damaged", what,
+      fmt::format("the stored copy of {} of replica {} of job {} is damaged or missing", what,
                   key_.replica.value, key_.job.value),
       "use another replica, or ask the administrator to restore it from a backup");
 }
@@ -120,7 +128,11 @@ Result<base::FileDescriptor> ReplicaFiles::open_unverified(const std::string& na
 Result<ReplicaSeal> ReplicaFiles::seal() const {
   const auto text = read(seal_file, 4096);
   if (!text) return text.error();
-  if (!*text) return ReplicaSeal();
+  if (!*text) {
+    const auto commit = open_unverified("commit.json");
+    if (has_committed_ && commit && !commit->is_open()) return damaged("the files");
+    return ReplicaSeal();
+  }
   const auto bytes = parse_checked_text(**text, seal_file);
   auto parsed = bytes ? parse_seal(*bytes, seal_file) : bytes.error();
   if (!parsed) return damaged("the checksums");

@@ -11,6 +11,7 @@
 #include "base/os/posix_file.hpp"
 #include "core/ids.hpp"
 #include "core/model/replica_attempt.hpp"
+#include "daemon/state/job_record.hpp"
 #include "daemon/store/damage_log.hpp"
 #include "daemon/store/job_pack.hpp"
 #include "daemon/store/replica_seal.hpp"
@@ -48,6 +49,10 @@ class ReplicaFiles {
                const std::shared_ptr<FileReaders>& readers = {},
                std::shared_ptr<DamageLog> damage = {});
 
+  /// The same for a replica whose record shows whether it must have files.
+  ReplicaFiles(const StateFolder& state, const JobRecord& job, const ReplicaRecord& replica,
+               const std::shared_ptr<FileReaders>& readers, std::shared_ptr<DamageLog> damage = {});
+
   /// Not open if there is no such file. It must not have been purged. Errors: `corrupt`, `io`.
   [[nodiscard]] core::Result<base::FileDescriptor> open(const std::string& name) const;
   /// Errors also: `limit_exceeded`.
@@ -76,6 +81,7 @@ class ReplicaFiles {
 
   core::ReplicaAttempt key_;
   std::shared_ptr<DamageLog> damage_;
+  bool has_committed_ = false;  ///< and has not been purged
   std::string directory_;
   std::string pack_;
   std::string scratch_;

@@ -15,6 +15,7 @@
 #include "daemon/store/job_files_check.hpp"
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/restore.hpp"
+#include "daemon/store/state_identity.hpp"
 #include "daemon/store/state_store.hpp"
 #include "daemon/store/stored_parts.hpp"
 #include "isolation/sandbox/oci_image.hpp"
@@ -209,6 +210,8 @@ StateReport check_state(const std::string& path) {
           ? ""
           : fmt::format("; nexad will append {} more", cluster.entries() - stored)));
 
+  if (*files == 0 && was_restored(*state))
+    report.checked.emplace_back("identity: does not match; the next start counts as a restore");
   check_snapshot(*state, cluster, report);
   if (const auto keys = check_keys(*state, cluster); keys) {
     report.checked.emplace_back("keys: all present");

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import shutil
 import subprocess
 import unittest
 
@@ -98,6 +99,12 @@ class Results(Damage):
         self.assertEqual(self.succeeds("job", "log", reported, "--replica", 1), "read\n")
         self.succeeds("job", "purge", reported)
         self.assertIn("repaired", self.storage("warning")["found"])
+
+    def test_a_lost_directory_is_damage_and_no_missing_log(self):
+        job = self.finished()
+        shutil.rmtree(self.state / f"jobs/{job}/2")
+        self.fails(2, "job", "log", job, "--replica", 2, says="is damaged or missing")
+        self.assertIn(f"replica 2 of job {job}", self.storage("problem")["found"])
 
     def test_a_result_that_is_damaged_before_its_examination_is_no_lie(self):
         gate = self.new_gate()
