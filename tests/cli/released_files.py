@@ -364,7 +364,7 @@ class Release030Agents(Served, DaemonTest):
 
     def test_agents_upload_the_results_that_they_have_stored(self):
         # After a reboot, an agent repeats a replica whose upload it has not packed yet.
-        commit = self.folder / "one/replicas/2.1.0/run/commit.json"
+        commit, = self.folder.glob("one/replicas/2.*/run/commit.json")
         boot = Path("/proc/sys/kernel/random/boot_id").read_text().strip()
         commit.write_text(re.sub(r'(?<="boot":")[^"]*', boot, commit.read_text()))
         self.upgrade_in_place("state")
