@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstring>
+#include <map>
 #include <new>
 #include <span>
 #include <thread>
@@ -34,10 +35,23 @@ constexpr int place_of_page_count = 28;
 struct CheckedMethods {
   sqlite3_io_methods methods;
   const sqlite3_io_methods* plain;
+  /// By offset, for a write-ahead log. SQLite verifies the log only when it recovers it, and its
+  /// checksum of a frame leaves no way to store ours in the page.
+  std::map<sqlite3_int64, std::array<unsigned char, 4>>* logged_checksums;
 };
 
+const CheckedMethods& checked_methods(const sqlite3_file* file) {
+  return *reinterpret_cast<const CheckedMethods*>(file->pMethods);
+}
+
 const sqlite3_io_methods& plain_methods(const sqlite3_file* file) {
-  return *reinterpret_cast<const CheckedMethods*>(file->pMethods)->plain;
+  return *checked_methods(file).plain;
+}
+
+sqlite3_int64 big_endian_number(std::span<const unsigned char> bytes) {
+  return std::ranges::fold_left(bytes, sqlite3_int64{0}, [](sqlite3_int64 high, unsigned char low) {
+    return high * 256 + low;
+  });
 }
 
 /// It depends on the offset, so that a page which was written to the wrong place is noticed.
@@ -69,20 +83,72 @@ int write_checked_page(sqlite3_file* file, const void* buffer, int bytes, sqlite
   return plain_methods(file).xWrite(file, page, bytes, offset);
 }
 
+/// A rollback journal holds each page with its checksum, after its number.
+int read_journal(sqlite3_file* file, void* buffer, int bytes, sqlite3_int64 offset) {
+  int status = plain_methods(file).xRead(file, buffer, bytes, offset);
+  if (status != SQLITE_OK || bytes != sqlite_page_bytes) return status;
+  std::array<unsigned char, 4> number{};
+  status = plain_methods(file).xRead(file, number.data(), 4, offset - 4);
+  if (status != SQLITE_OK) return status;
+  const auto* const page = static_cast<const unsigned char*>(buffer);
+  const auto sum = page_checksum(page, (big_endian_number(number) - 1) * sqlite_page_bytes);
+  return std::memcmp(sum.data(), page + bytes - 4, 4) == 0 ? SQLITE_OK : SQLITE_IOERR_DATA;
+}
+
+int write_log(sqlite3_file* file, const void* buffer, int bytes, sqlite3_int64 offset) {
+  if (bytes == sqlite_page_bytes) {
+    (*checked_methods(file).logged_checksums)[offset] =
+        page_checksum(static_cast<const unsigned char*>(buffer), offset);
+  }
+  return plain_methods(file).xWrite(file, buffer, bytes, offset);
+}
+
+int read_log(sqlite3_file* file, void* buffer, int bytes, sqlite3_int64 offset) {
+  const int status = plain_methods(file).xRead(file, buffer, bytes, offset);
+  if (status != SQLITE_OK || bytes < sqlite_page_bytes) return status;
+  const int header = bytes - sqlite_page_bytes;  // recovery reads the page with its frame header
+  const auto sum = page_checksum(static_cast<unsigned char*>(buffer) + header, offset + header);
+  const auto known = checked_methods(file).logged_checksums->emplace(offset + header, sum).first;
+  return known->second == sum ? SQLITE_OK : SQLITE_IOERR_DATA;
+}
+
+int close_log(sqlite3_file* file) {
+  delete checked_methods(file).logged_checksums;  // NOLINT: SQLite owns the file object
+  return plain_methods(file).xClose(file);
+}
+
+bool has_checksums(const sqlite3_file* database) {
+  return database->pMethods != nullptr && database->pMethods->xRead == read_checked_page;
+}
+
+bool needs_checks(const char* name, sqlite3_file* file, int flags) {
+  if ((flags & (SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_WAL)) != 0)
+    return has_checksums(sqlite3_database_file_object(name));
+  unsigned char reserved = 0;
+  return (flags & SQLITE_OPEN_MAIN_DB) != 0 &&
+         (file->pMethods->xRead(file, &reserved, 1, place_of_reserved_bytes) != SQLITE_OK ||
+          reserved != 0);
+}
+
 int open_checked(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int flags, int* got) {
   sqlite3_vfs* const plain = sqlite3_vfs_find(nullptr);
   const int status = plain->xOpen(plain, name, file, flags, got);
-  if (status != SQLITE_OK || (flags & SQLITE_OPEN_MAIN_DB) == 0) return status;
-  unsigned char reserved = 0;
-  const bool is_unchecked =
-      file->pMethods->xRead(file, &reserved, 1, place_of_reserved_bytes) == SQLITE_OK &&
-      reserved == 0;
-  if (is_unchecked) return status;
+  if (status != SQLITE_OK || !needs_checks(name, file, flags)) return status;
   auto* const checked = new (reinterpret_cast<char*>(file) + vfs->szOsFile - sizeof(CheckedMethods))
-      CheckedMethods{*file->pMethods, file->pMethods};
+      CheckedMethods{*file->pMethods, file->pMethods, nullptr};
   checked->methods.iVersion = std::min(checked->methods.iVersion, 2);  // no mmap
-  checked->methods.xRead = read_checked_page;
-  checked->methods.xWrite = write_checked_page;
+  if ((flags & SQLITE_OPEN_MAIN_DB) != 0) {
+    checked->methods.xRead = read_checked_page;
+    checked->methods.xWrite = write_checked_page;
+  } else if ((flags & SQLITE_OPEN_WAL) != 0) {
+    checked->logged_checksums =
+        new std::map<sqlite3_int64, std::array<unsigned char, 4>>;  // NOLINT
+    checked->methods.xRead = read_log;
+    checked->methods.xWrite = write_log;
+    checked->methods.xClose = close_log;
+  } else {
+    checked->methods.xRead = read_journal;
+  }
   file->pMethods = &checked->methods;
   return status;
 }
@@ -111,7 +177,7 @@ Result<SqliteFile> connect_to_file(const std::string& path, bool read_only) {
 sqlite3_file* checked_file_of(sqlite3* database) {
   sqlite3_file* file = nullptr;
   sqlite3_file_control(database, "main", SQLITE_FCNTL_FILE_POINTER, static_cast<void*>(&file));
-  return file->pMethods != nullptr && file->pMethods->xRead == read_checked_page ? file : nullptr;
+  return has_checksums(file) ? file : nullptr;
 }
 
 /// For a new file, and for the copy that VACUUM makes.
@@ -152,9 +218,7 @@ core::Error damaged_page(const std::string& path, const std::string& message) {
 sqlite3_int64 first_damaged_page(sqlite3_file* file, sqlite3_int64 from) {
   std::array<unsigned char, sqlite_page_bytes> page{};
   if (read_checked_page(file, page.data(), sqlite_page_bytes, 0) != SQLITE_OK) return 1;
-  sqlite3_int64 pages = 0;
-  for (const unsigned char byte : std::span(page).subspan(place_of_page_count, 4))
-    pages = pages * 256 + byte;
+  const sqlite3_int64 pages = big_endian_number(std::span(page).subspan(place_of_page_count, 4));
   for (sqlite3_int64 number = from; number <= pages; ++number) {
     constexpr sqlite3_int64 lock_offset = sqlite3_int64{1} << 30;  // SQLite never writes this page
     const sqlite3_int64 offset = (number - 1) * sqlite_page_bytes;

@@ -59,6 +59,46 @@ TEST_F(SqliteFiles, ReportAFlippedBitInAnyPageAndNeverLoseARowInSilence) {
   EXPECT_FALSE(verify_sqlite_file(path_));
 }
 
+void change_stored_text(const std::string& path) {
+  const std::size_t at = read_file(path, 1 << 20).value().rfind("0.25");
+  ASSERT_NE(at, std::string::npos);
+  std::fstream file(path);
+  file.seekp(static_cast<std::streamoff>(at)) << "0.35";
+}
+
+int execute(const SqliteFile& database, const char* sql) {
+  sqlite3_exec(database.get(), sql, nullptr, {}, nullptr);
+  return sqlite3_extended_errcode(database.get());
+}
+
+TEST_F(SqliteFiles, ReportAChangeInTheWriteAheadLogAndDoNotCopyItToTheFile) {
+  const auto database = open_sqlite_file(path_, false);
+  ASSERT_EQ(execute(*database, "PRAGMA journal_mode = WAL; CREATE TABLE t AS SELECT '0.' || '25'"),
+            SQLITE_OK);
+  sqlite3_db_release_memory(database->get());
+  ASSERT_EQ(execute(*database, "SELECT * FROM t"), SQLITE_OK);
+  change_stored_text(path_ + "-wal");
+  sqlite3_db_release_memory(database->get());
+  EXPECT_EQ(execute(*database, "SELECT * FROM t"), SQLITE_IOERR_DATA);
+  EXPECT_EQ(execute(*database, "PRAGMA wal_checkpoint"), SQLITE_IOERR_DATA);
+}
+
+TEST_F(SqliteFiles, RollBackOnlyWithAnUnchangedJournal) {
+  const auto database = open_sqlite_file(path_, false);
+  ASSERT_EQ(execute(*database, "CREATE TABLE t AS SELECT '0.' || '25'; BEGIN; DROP TABLE t"),
+            SQLITE_OK);
+  ASSERT_EQ(sqlite3_db_cacheflush(database->get()), SQLITE_OK);
+  for (const bool is_changed : {false, true}) {
+    const std::string crashed = scratch_.file(is_changed ? "changed.db" : "crashed.db");
+    for (const char* const suffix : {"", "-journal"})
+      std::filesystem::copy_file(path_ + suffix, crashed + suffix);
+    if (is_changed) change_stored_text(crashed + "-journal");
+    const auto opened = open_sqlite_file(crashed, false);
+    EXPECT_EQ(opened ? execute(*opened, "SELECT * FROM t") : SQLITE_IOERR_DATA,
+              is_changed ? SQLITE_IOERR_DATA : SQLITE_OK);
+  }
+}
+
 TEST_F(SqliteFiles, GetChecksumsWhenTheyAreFirstOpenedForWriting) {
   for (const std::string mode : {"DELETE", "WAL"}) {
     std::filesystem::remove(path_);
