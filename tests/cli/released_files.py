@@ -556,5 +556,35 @@ class Release040Enrolment(Format2OnSlurm):
     archive = "0.4.0-enrolment.tar.gz"
 
 
+class Format4Recovery(Release030Recovery):
+    """Event log 4, with checksums in all other files."""
+
+    archive = "format-4-recovery.tar.gz"
+
+
+class Format4Workflows(Served, DaemonTest):
+    """The variables of a waiting step are stored apart from the event log."""
+
+    archive = "format-4-workflows.tar.gz"
+
+    def test_a_waiting_step_runs_with_its_stored_variables(self):
+        common.need_sandbox()
+        self.upgrade_in_place("state")
+        self.serve()
+        wait_until(lambda: not self.document("queue")["jobs"])
+        job, = (row["job"] for row in self.document("queue", "--all")["jobs"]
+                if row["name"] == "open.report")
+        self.succeeds("job", "result", job, "--output", "out")
+        self.assertEqual((self.folder / "out/all").read_text().split(), ["12", "6"])
+        self.stop_daemon()
+        self.assert_sound()
+
+
+class Format4Archived(Archived):
+    """Packs of jobs 2."""
+
+    archive = "format-4-archived.tar.gz"
+
+
 if __name__ == "__main__":
     unittest.main()

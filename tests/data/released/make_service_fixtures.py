@@ -139,6 +139,7 @@ class Workflows(ApiTest):
         """The replicas of the first step end while nexad is down, and the other steps wait."""
         slow, gate = steps(), self.new_gate()
         slow["prepare"]["script"] += f"; {gate}"
+        slow["report"] |= {"script": "cat $PARTS > all", "environment": {"PARTS": "/input/fit/*/r"}}
         self.submit_file("open", {"steps": slow})
         gate.wait_for_replicas(2)
         self.stop_daemon()
