@@ -147,6 +147,12 @@ void record_end(EventSink& events, const core::ReplicaAttempt& key,
   if (lost != nullptr && lost->message.size() > longest_failure_message) {
     lost->message = base::plain_line(lost->message.substr(0, longest_failure_message));
   }
+  // Only these messages quote the job.
+  if (lost != nullptr && lost->ending == coordinator::ReplicaEnding::error &&
+      lost->how != to_text(protocol::FailedHow::unavailable)) {
+    lost->message = without_secrets(events, *job, lost->message)
+                        .value_or("the job failed; see its standard error");
+  }
   if (lost != nullptr && is_fault_of_nexad(events, *job, *lost))
     lost->ending = coordinator::ReplicaEnding::aborted;
   if (lost == nullptr || !retry || !retry(*lost)) static_cast<void>(events.tell(left).has_value());

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <span>
 #include <string_view>
 
 #include "base/crypto/secrets.hpp"
@@ -92,6 +93,28 @@ core::Result<Variables> read_environment(const StateFolder& state, const JobReco
   }
   if (!rest.empty()) return damaged();
   return variables;
+}
+
+std::string hide_values(const std::string& text, const Variables& variables) {
+  constexpr std::size_t shortest_value = 4;
+  constexpr std::size_t shortest_part = 8;
+  std::vector<const std::string*> names(text.size());
+  for (const auto& [name, value] : variables) {
+    const std::size_t width = std::clamp(value.size(), shortest_value, shortest_part);
+    for (std::size_t at = 0; at + width <= text.size(); ++at) {
+      if (value.contains(std::string_view(text).substr(at, width)))
+        std::ranges::fill(std::span(names).subspan(at, width), &name);
+    }
+  }
+  std::string hidden;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (names[at] == nullptr) {
+      hidden += text[at];
+    } else if (at == 0 || names[at - 1] != names[at]) {
+      hidden += '<' + *names[at] + '>';
+    }
+  }
+  return hidden;
 }
 
 core::Result<void> delete_environment(const StateFolder& state, core::JobId job) {

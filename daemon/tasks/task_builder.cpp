@@ -70,17 +70,31 @@ void make_native(const JobRecord& job, const ReplicaRecord& replica, protocol::R
   task.outputs = {{.path = ".", .optional = true}};
 }
 
+/// A repeat must see the variables, ID, name and array index of its job.
+const JobRecord* source_of_run(const EventSink& events, const JobRecord& job) {
+  const bool is_repeat = job.control && job.control->repeats != core::JobId{};
+  return is_repeat ? events.cluster().find(job.control->repeats) : &job;
+}
+
 }  // namespace
 
 core::Result<Variables> environment_of_run(const EventSink& events, const JobRecord& job) {
-  // A repeat must see the variables, ID, name and array index of its job.
-  const bool is_repeat = job.control && job.control->repeats != core::JobId{};
-  const JobRecord* const source = is_repeat ? events.cluster().find(job.control->repeats) : &job;
+  const JobRecord* const source = source_of_run(events, job);
   if (source == nullptr)
     return core::make_error(core::ErrorCode::not_found, "the repeated job has been deleted");
   auto variables = read_environment(events.state(), *source);
   if (!variables) return variables;
   return environment_of(*source, std::move(*variables));
+}
+
+core::Result<std::string> without_secrets(const EventSink& events, const JobRecord& job,
+                                          const std::string& text) {
+  const JobRecord* const source = source_of_run(events, job);
+  if (source != nullptr && source->handling.concealed.empty()) return text;
+  auto variables = environment_of_run(events, job);
+  if (!variables) return variables.error();
+  std::erase_if(*variables, [&](const auto& one) { return !source->handling.conceals(one.first); });
+  return hide_values(text, *variables);
 }
 
 verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica) {

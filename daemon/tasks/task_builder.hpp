@@ -36,6 +36,10 @@ class TaskBuilder {
 /// All variables of the job's replicas. Errors: those of `read_environment`.
 core::Result<Variables> environment_of_run(const EventSink& events, const JobRecord& job);
 
+/// What a replica has said, in the form that the event log may keep. Errors: the same.
+core::Result<std::string> without_secrets(const EventSink& events, const JobRecord& job,
+                                          const std::string& text);
+
 // What the attestation of a replica must repeat from its task.
 verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica);
 verify::JobBinding binding_of(const JobRecord& job, const ReplicaRecord& replica);

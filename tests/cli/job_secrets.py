@@ -116,6 +116,17 @@ class VirtualNodes(Secrets, ApiTest):
         self.stop_daemon()
         self.check_journals()
 
+    def test_the_cause_of_a_failure_quotes_no_secret(self):
+        lines = {"using $KEY now": "using <KEY> now", "${KEY:3:12}.": "<KEY>.",
+                 "$(printf %0148d 0) $KEY": "0 <KEY>…"}
+        for line, recorded in lines.items():
+            job = self.new_job(script=f'echo "{line}" >&2; exit 2')
+            self.assertEqual(self.wait_for([job]), {job: "failed"})
+            self.succeeds("job", "purge", job)
+            self.assertIn(recorded + "'", self.nexa("job", "verdict", job).stdout)
+        self.stop_daemon()
+        self.assertEqual(self.holders("state", "nexad.log", secret=self.secret[3:11]), [])
+
     def test_a_purge_of_one_task_leaves_the_others_their_values(self):
         job = self.accepted_job(array={"values": [1, 2]})
         self.assert_had_secret(job + 1)
