@@ -47,6 +47,7 @@ class Pipes(ScriptTest):
                  "(shopt -s lastpipe; yes f | read -r x; echo $x)": "f",
                  "{ seq 999999; echo done > w; } | head -0; cat w": "done",
                  "sh -c 'yes g; exit $?' | head -1": "g",
+                 "exec 3< <(sleep 99); (kill $!); cat <&3; echo killed": "killed",
                  "false | cat || echo caught": "caught",
                  "(set +o pipefail; false | echo lenient)": "lenient",
                  "echo ${LD_PRELOAD-none}:$#": "none:0"}

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <sys/prctl.h>
 #include <csignal>
 
 namespace {
@@ -56,15 +57,21 @@ void close_all_but_output() {
     ::close(descriptor);
 }
 
+/// A sender that has ended was a short command such as `kill`.
+bool is_of_script(pid_t sender) {
+  const pid_t group = ::getpgid(sender);
+  return sender != 0 && (sender == ::getppid() || group < 0 || group == ::getpgrp());
+}
+
 /// All `signals` are blocked.
 [[noreturn]] void supervise(pid_t writer, const sigset_t& signals) {
   close_all_but_output();
   int status = 0;
   while (::wait4(writer, &status, WNOHANG, nullptr) == 0) {
-    // The shell knows only this process. Others signal the writer itself.
+    // The script knows only this process. Others signal the writer itself.
     siginfo_t sent{};
     const int number = ::sigwaitinfo(&signals, &sent);
-    if (number > 0 && number != SIGCHLD && sent.si_pid == ::getppid()) ::kill(writer, number);
+    if (number > 0 && number != SIGCHLD && is_of_script(sent.si_pid)) ::kill(writer, number);
   }
   if (has_lost_its_reader(status)) ::_exit(0);
   ::_exit(WIFSIGNALED(status) ? signal_status + WTERMSIG(status) : WEXITSTATUS(status));
@@ -76,8 +83,10 @@ void become_supervised_writer() {
   sigset_t before;
   ::sigfillset(&all);
   ::sigprocmask(SIG_BLOCK, &all, &before);  // NOLINT(concurrency-mt-unsafe): one thread
-  if (const pid_t writer = real_fork(); writer > 0) supervise(writer, all);
-  ::sigprocmask(SIG_SETMASK, &before, nullptr);  // NOLINT(concurrency-mt-unsafe)
+  const pid_t writer = real_fork();
+  if (writer > 0) supervise(writer, all);
+  if (writer == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
+  ::sigprocmask(SIG_SETMASK, &before, nullptr);         // NOLINT(concurrency-mt-unsafe)
   excuses = 1000;
 }
 
