@@ -24,13 +24,6 @@ JobFilesCheck::JobFilesCheck(const StateFolder& state, const Cluster& cluster, c
       outputs_(job.description.outputs),
       most_files_(job.description.resources.files),
       purged_(job.purged.value_or(PurgeRecord{})) {
-  // A missing file is no damage, since backups lack it.
-  if (const auto values = read_environment(state, job);
-      !values && values.error().code == core::ErrorCode::corrupt) {
-    environment_damage_ =
-        damage_in(state.environment(job.id), values.error().message,
-                  fmt::format("run 'nexa job purge {}' once the job has finished", job.id.value));
-  }
   if (!job.handling.concealed.empty()) with_environment_ = job;
   if (cluster.may_run_again(job)) needed_inputs_ = job.description.inputs;
   for (const ReplicaRecord& replica : job.replicas) {
@@ -123,7 +116,6 @@ void JobFilesCheck::check_pack(bool repairs, Findings& findings) const {
 
 JobFilesCheck::Findings JobFilesCheck::run(bool repairs) const {
   Findings findings;
-  if (environment_damage_) findings.damage.push_back(*environment_damage_);
   check_pack(repairs, findings);
   std::vector<const Replica*> sound;
   std::vector<const Replica*> damaged;

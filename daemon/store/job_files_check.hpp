@@ -52,7 +52,6 @@ class JobFilesCheck {
   std::vector<core::JobInput> needed_inputs_;
   std::optional<JobRecord> with_environment_;
   std::vector<Replica> replicas_;
-  std::optional<core::Error> environment_damage_;
 };
 
 }  // namespace nexa::daemon
