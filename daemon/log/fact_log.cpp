@@ -182,7 +182,7 @@ Result<void> FactLog::close_segment() {
   return replace_file(segment_header(facts_, previous));
 }
 
-Result<void> FactLog::replace_file(const std::string& header) {
+Result<void> FactLog::replace_file(const std::string& text) {
   const std::string path = segment_.path;
   const std::string partial = path + ".new";
   auto next = storage_->open(partial, base::Storage::Mode::update);
@@ -190,7 +190,7 @@ Result<void> FactLog::replace_file(const std::string& header) {
   if (auto done = (*next)->lock(); !done) return done;
   if (auto done = (*next)->truncate(0); !done) return done;
 
-  if (auto done = base::write_all(**next, 0, header); !done) return done;
+  if (auto done = base::write_all(**next, 0, text); !done) return done;
   if (auto done = (*next)->sync(); !done) return done;
   auto segment = read_segment_header(**next, path);
   if (!segment) return segment.error();
@@ -199,7 +199,7 @@ Result<void> FactLog::replace_file(const std::string& header) {
   // Either file may have the name after a crash, so neither may take further events.
   if (!done) return *(failure_ = done.error());
   file_ = std::move(*next);
-  size_ = header.size();
+  size_ = text.size();
   segment_ = std::move(*segment);
   return {};
 }
@@ -239,6 +239,19 @@ Result<void> FactLog::commit() {
   }
   size_ += buffer_.size();
   buffer_.clear();
+  return write_again_if_deleted();
+}
+
+Result<void> FactLog::write_again_if_deleted() {
+  const auto named = storage_->open(segment_.path, base::Storage::Mode::read);
+  if (named || named.error().code != core::ErrorCode::not_found) return {};
+  std::string events(size_, '\0');
+  for (std::size_t at = 0; at < events.size();) {
+    const auto count = file_->read(at, std::span(events).subspan(at));
+    if (!count || *count == 0) return *(failure_ = named.error());
+    at += *count;
+  }
+  if (auto done = replace_file(events); !done) return *(failure_ = done.error());
   return {};
 }
 

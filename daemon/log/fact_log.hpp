@@ -66,7 +66,9 @@ class FactLog {
  private:
   FactLog(base::Storage& storage, LogSegment segment, std::unique_ptr<base::StorageFile> file)
       : storage_(&storage), segment_(std::move(segment)), file_(std::move(file)) {}
-  core::Result<void> replace_file(const std::string& header);
+  core::Result<void> replace_file(const std::string& text);
+  /// The open descriptor then holds the only copy.
+  core::Result<void> write_again_if_deleted();
 
   base::Storage* storage_;
   LogSegment segment_;
