@@ -10,6 +10,7 @@
 #include "daemon/state/setup_change.hpp"
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/state_check.hpp"
+#include "daemon/store/stored_parts.hpp"
 
 namespace nexa::daemon {
 
@@ -34,14 +35,20 @@ Result<std::unique_ptr<Daemon>> Daemon::open(const ClusterOptions& options, base
                                              tier::default_catalog(), diagnostics);
   if (!setup) return setup.error();
   auto store = StateStore::open(*options.storage, *state, {});
-  if (!store) return store.error();
+  if (!store) {
+    core::Error error = store.error();
+    if (error.code == core::ErrorCode::refused && error.where.file == state->ledger())
+      error.hint += "; if the event log is up to date, " + remedy_for(StoredPart::ledger);
+    return error;
+  }
   for (const std::string& left : entries_of_directory(state->scratch())) {
     std::error_code ignored;
     std::filesystem::remove_all(left, ignored);
   }
   if (const Cluster* const known = (*store)->cluster()) {
     if (const auto keys = check_keys(*state, *known); !keys) {
-      if (!options.replace_lost_keys) return keys.error();
+      const bool are_missing = keys.error().where.file == state->path() + "/keys";
+      if (!options.replace_lost_keys || !are_missing) return keys.error();
       spdlog::warn("{}; creating new ones", keys.error().message);
     }
     if (auto fits = known->accepts(options.setup); !fits) return fits.error();

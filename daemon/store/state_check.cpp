@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -94,18 +95,34 @@ void check_for_gap(const StateFolder& state, const std::string& missing, StateRe
   }
 }
 
+/// A nexad that runs beside this may have packed or purged the job since its record was read.
+void confirm_damage(const StateFolder& state,
+                    std::map<core::JobId, std::vector<core::Error>>& jobs) {
+  for (std::size_t before = 0; !jobs.empty() && jobs.size() != before;) {
+    before = jobs.size();
+    const auto store = StateStore::open(base::read_only_storage(), state, {.read_only = true});
+    if (!store || (*store)->cluster() == nullptr) return;
+    const Cluster& cluster = *(*store)->cluster();
+    std::erase_if(jobs, [&](const auto& one) {
+      const JobRecord* const job = cluster.find(one.first);
+      return job == nullptr ? !cluster.job_ids().contains(one.first)
+                            : JobFilesCheck(state, cluster, *job).run(false).damage.empty();
+    });
+  }
+}
+
 void check_jobs(const StateFolder& state, const Cluster& cluster, StateReport& report) {
   std::uint64_t sound = 0;
   std::uint64_t unsealed = 0;
+  std::map<core::JobId, std::vector<core::Error>> damaged;
   cluster.for_each_job([&](const JobRecord& job) {
-    const JobFilesCheck check(state, cluster, job);
-    JobFilesCheck::Findings found = check.run(false);
-    // A nexad that runs beside this may have packed the job in between.
-    if (!found.damage.empty()) found = check.run(false);
-    report.damage.append_range(found.damage);
+    JobFilesCheck::Findings found = JobFilesCheck(state, cluster, job).run(false);
+    if (!found.damage.empty()) damaged[job.id] = std::move(found.damage);
     sound += found.sound_results;
     unsealed += found.unsealed_replicas;
   });
+  confirm_damage(state, damaged);
+  for (const auto& [job, damage] : damaged) report.damage.append_range(damage);
   report.checked.push_back(fmt::format("results: {} replicas have their recorded digests", sound));
   if (unsealed > 0) report.unknown.push_back("the logs of " + base::counted(unsealed, "replica"));
 }
@@ -158,7 +175,12 @@ Result<void> check_keys(const StateFolder& state, const Cluster& cluster) {
   for (const std::string& file : files) {
     const auto key = base::read_key_file(file);
     if (key) continue;
-    if (key.error().code != core::ErrorCode::not_found) return key.error();
+    if (core::Error error = key.error(); error.code != core::ErrorCode::not_found) {
+      if (error.code != core::ErrorCode::io)
+        error.hint =
+            "restore it from a backup, or move it away and run 'nexad --replace-lost-keys'";
+      return error;
+    }
     missing.push_back(file.substr(keys.size() + 1));
   }
   if (missing.empty()) return {};

@@ -151,6 +151,36 @@ class Records(Damage):
         with self.assertRaisesRegex(AssertionError, r"facts.jsonl:\d+: .*the file ends before"):
             self.start_daemon()
 
+    def test_an_event_log_that_is_deleted_under_nexad_is_written_again(self):
+        first = self.finished()
+        (self.state / "facts.jsonl").unlink()
+        second = self.finished()
+        self.kill_daemon()
+        self.start_daemon()
+        self.assertEqual(self.wait_for([first, second]), {first: "accepted", second: "accepted"})
+
+    def test_the_advice_for_a_truncated_ledger_and_a_damaged_key_works(self):
+        job = self.finished()
+        self.succeeds("job", "result", job, "--archive", "job.tar")  # which signs a checkpoint
+        self.stop_daemon()
+        ledger, key = self.state / "ledger.jsonl", self.state / "keys/coordinator.key"
+        ledger.write_text("".join(ledger.read_text().splitlines(keepends=True)[:2]))
+        key.write_text(key.read_text()[:-9])
+        for damaged, advice in ((ledger, "move ledger.jsonl away"), (key, "move it away")):
+            with self.assertRaisesRegex(AssertionError, advice):
+                self.start_daemon("--replace-lost-keys")
+            damaged.unlink()
+        self.start_daemon("--replace-lost-keys")
+        self.assertEqual(self.wait_for([job]), {job: "accepted"})
+
+    def test_a_check_beside_purges_finds_no_damage(self):
+        self.succeeds("submit", self.write("array.yaml", EXACT + "array: 0-19\n"), "--wait")
+        for job in range(20, 10, -1):
+            with subprocess.Popen([NEXAD, "--check", "--state", self.state], text=True,
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as check:
+                self.succeeds("job", "purge", job)
+                self.assertIn("no damage found", check.stdout.read())
+
     def test_no_archive_takes_damage_and_a_backup_names_it(self):
         self.finished()
         self.succeeds("credit", "statement")  # which brings the ledger up to date
