@@ -13,6 +13,7 @@
 #include <map>
 #include <new>
 #include <span>
+#include <string_view>
 #include <thread>
 #include <utility>
 
@@ -124,10 +125,10 @@ bool has_checksums(const sqlite3_file* database) {
 bool needs_checks(const char* name, sqlite3_file* file, int flags) {
   if ((flags & (SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_WAL)) != 0)
     return has_checksums(sqlite3_database_file_object(name));
-  unsigned char reserved = 0;
-  return (flags & SQLITE_OPEN_MAIN_DB) != 0 &&
-         (file->pMethods->xRead(file, &reserved, 1, place_of_reserved_bytes) != SQLITE_OK ||
-          reserved != 0);
+  if ((flags & SQLITE_OPEN_MAIN_DB) == 0) return false;
+  std::array<char, place_of_reserved_bytes + 1> header{};
+  return file->pMethods->xRead(file, header.data(), header.size(), 0) != SQLITE_OK ||
+         header.back() != 0 || std::string_view(header.data()) != "SQLite format 3";
 }
 
 int open_checked(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int flags, int* got) {

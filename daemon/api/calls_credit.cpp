@@ -232,6 +232,10 @@ void call_credit_statement(Call&& call) {
   const auto asked = std::make_shared<Call>(std::move(call));
   asked->api.lists().read_statement(
       *name, since, [=](const core::Result<journal::FileStatement>& read) {
+        if (!read && read.error().code == core::ErrorCode::not_found) {
+          return refuse(*asked, core::ErrorCode::corrupt,
+                        "nexad's ledger is damaged or missing: " + read.error().message);
+        }
         if (!read) return refuse(*asked, read.error());
         answer_with(*asked, statement_json(asked->events.cluster().calendar(), *name, *read, *page,
                                            *newest_first, since == core::Time{}));

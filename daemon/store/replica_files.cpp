@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
@@ -15,6 +16,7 @@
 
 #include "base/os/storage.hpp"
 #include "daemon/store/checked_file.hpp"
+#include "protocol/replica_task.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -84,7 +86,16 @@ ReplicaFiles::ReplicaFiles(const StateFolder& state, const JobRecord& job,
                            const std::shared_ptr<FileReaders>& readers,
                            std::shared_ptr<DamageLog> damage)
     : ReplicaFiles(state, {job.id, replica.replica, replica.attempt}, readers, std::move(damage)) {
-  has_committed_ = replica.commitment && !(job.purged && job.purged->outputs && job.purged->logs);
+  if (job.purged && job.purged->outputs && job.purged->logs) return;
+  using How = protocol::FailedHow;
+  const auto is_cause = [&](How how) { return replica.lost->how == to_text(how); };
+  if (replica.commitment) {
+    last_record_ = "commit.json";
+  } else if (replica.lost &&
+             std::ranges::any_of(std::array{How::exit_status, How::signal, How::output_missing},
+                                 is_cause)) {
+    last_record_ = "failed.json";
+  }
 }
 
 bool ReplicaFiles::is_packed() const {
@@ -129,8 +140,9 @@ Result<ReplicaSeal> ReplicaFiles::seal() const {
   const auto text = read(seal_file, 4096);
   if (!text) return text.error();
   if (!*text) {
-    const auto commit = open_unverified("commit.json");
-    if (has_committed_ && commit && !commit->is_open()) return damaged("the files");
+    if (last_record_.empty()) return ReplicaSeal();
+    const auto record = open_unverified(last_record_);
+    if (record && !record->is_open()) return damaged("the files");
     return ReplicaSeal();
   }
   const auto bytes = parse_checked_text(**text, seal_file);

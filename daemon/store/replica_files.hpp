@@ -81,7 +81,7 @@ class ReplicaFiles {
 
   core::ReplicaAttempt key_;
   std::shared_ptr<DamageLog> damage_;
-  bool has_committed_ = false;  ///< and has not been purged
+  std::string last_record_;  ///< that must exist according to the event log, if any
   std::string directory_;
   std::string pack_;
   std::string scratch_;

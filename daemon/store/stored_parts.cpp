@@ -196,8 +196,8 @@ std::string remedy_for(StoredPart::Kind kind) {
              "log, which must include any archived segments";
     case StoredPart::snapshot:
     case StoredPart::history:
-      return "stop nexad and delete the snapshot; the next start rebuilds it and history.db from "
-             "the event log, which must include any archived segments";
+      return "stop nexad and move the snapshot away; the next start rebuilds it and history.db "
+             "from the event log, which must include any archived segments";
     case StoredPart::lists:
     case StoredPart::marks:
     case StoredPart::staged:

@@ -70,8 +70,8 @@ core::Error StoredResult::no_intact_copy(const std::string& damage) const {
       core::ErrorCode::corrupt,
       fmt::format("no stored result of job {} matches the digests of its verdict: {}", job_.value,
                   damage),
-      "nexad's copy is damaged: run the job again, or ask the administrator to restore its files "
-      "from a backup");
+      "nexad's copy is damaged: purge the job and run it again, or ask the administrator to "
+      "restore its files from a backup");
 }
 
 core::Result<IntactResult> StoredResult::find_intact() const {

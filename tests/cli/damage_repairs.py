@@ -106,6 +106,14 @@ class Results(Damage):
         self.fails(2, "job", "log", job, "--replica", 2, says="is damaged or missing")
         self.assertIn(f"replica 2 of job {job}", self.storage("problem")["found"])
 
+    def test_a_failed_job_that_lost_its_files_has_not_ended_without_any(self):
+        job = self.submit(EXACT.replace("echo read", "exit 3"))
+        self.assertEqual(self.wait_for([job]), {job: "failed"})
+        shutil.rmtree(self.state / f"jobs/{job}")
+        self.fails(2, "job", "log", job, "--replica", 1, says="is damaged or missing")
+        self.fails(2, "job", "result", job, "--replica", 1, "--output", "out", says="damaged")
+        self.assertIn(f"of job {job}", self.storage("problem")["found"])
+
     def test_a_result_that_is_damaged_before_its_examination_is_no_lie(self):
         gate = self.new_gate()
         job = self.submit(EXACT.replace("script: ", f"script: {gate}; "))
@@ -172,6 +180,12 @@ class Records(Damage):
             damaged.unlink()
         self.start_daemon("--replace-lost-keys")
         self.assertEqual(self.wait_for([job]), {job: "accepted"})
+
+    def test_a_lost_ledger_is_damage_and_no_unknown_account(self):
+        self.finished()
+        (self.state / "ledger.jsonl").unlink()
+        self.finished()
+        self.fails(2, "credit", "statement", says="ledger is damaged or missing")
 
     def test_a_check_beside_purges_finds_no_damage(self):
         self.succeeds("submit", self.write("array.yaml", EXACT + "array: 0-19\n"), "--wait")

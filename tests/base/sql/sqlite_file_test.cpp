@@ -54,6 +54,8 @@ TEST_F(SqliteFiles, ReportAFlippedBitInAnyPageAndNeverLoseARowInSilence) {
     const bool is_first_of_page = at % 4096 < 397 && at > 100;
     EXPECT_FALSE(is_first_of_page && verify_sqlite_file(path_)) << at;
   }
+  std::ofstream(path_, std::ios::trunc) << std::string(4096, '\0') << whole.substr(4096);
+  EXPECT_FALSE(verify_sqlite_file(path_));
   std::ofstream(path_, std::ios::trunc) << whole.substr(0, whole.size() - 4096);
   EXPECT_FALSE(has_all_rows());
   EXPECT_FALSE(verify_sqlite_file(path_));

@@ -209,6 +209,7 @@ TEST_F(RelayTest, AFileOfNexadComesBack) {
   const std::string printed(200'000, 'p');
   std::ofstream(folder + "/stdout") << printed;
   std::ofstream(folder + "/stderr") << "";
+  std::ofstream(folder + "/commit.json") << "";
   for (const std::string stream : {"stdout", "stderr"}) {
     const auto answer = serve([&] {
       return value_of(connect(address(), 0))
