@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 import time
+from datetime import datetime
 from pathlib import Path
 
 import slurm_lab
@@ -14,6 +15,14 @@ from script_lab import ScriptTest
 from slurm_lab import NOBODY
 
 from released_files import Unpacked  # a module that nexapod_lab lets Python find
+
+
+def with_seconds(report):
+    """Up to 0.4.0, a report showed its core times as dates in 1970."""
+    def convert(row):
+        return dict((f"{key}_s", datetime.fromisoformat(value).timestamp())
+                    if key.endswith("_core") else (key, value) for key, value in row.items())
+    return json.loads(json.dumps(report), object_hook=convert)
 
 
 class OnSlurm(Unpacked):
@@ -99,7 +108,7 @@ class Release030Checks(StoredChecks):
         self.assert_finished_checks()
         self.assertEqual(self.statuses(), self.expected["statuses"])
         self.assert_contains(json.loads(self.lab.succeeds("--json", "check", "--report")),
-                             self.expected["report"], "report")
+                             with_seconds(self.expected["report"]), "report")
         bundle = self.folder / "again.intoto.jsonl"
         self.lab.succeeds("check", self.expected["finished"]["confirmed"], "--attestation", bundle)
         self.succeeds("attest", "verify", bundle, "--verifier", "coordinator.vkey",
