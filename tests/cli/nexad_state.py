@@ -141,8 +141,7 @@ class FinalJobs(State):
         with closing(sqlite3.connect(self.state / "history.db")) as history:
             record, = history.execute("SELECT value FROM entries WHERE key = ?", [b"job/1"])
         change("history.db", record[0][50:66], bytes(16))
-        self.check("history.db: error: job 1: the checksum", "move the snapshot away")
-        (self.state / "snapshot").unlink()
+        self.check("history.db: error: the checksum of a page does not match", "next start")
         recovers()
         change("ledger.jsonl", b'"amt":"1', b'"amt":"2')
         self.check("ledger.jsonl:", "move ledger.jsonl away")

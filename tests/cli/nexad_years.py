@@ -146,12 +146,12 @@ class Packing(Years):
 
 class PagedJobs(Years):
     def test_a_damaged_record_stops_nexad_once_and_is_rebuilt(self):
-        job = self.finished(PLAIN)
+        self.finished_array(20)
+        job = 7  # on a page that a start does not read
         verdict = self.document("job", "verdict", job)
         self.stop_daemon()
-        with closing(sqlite3.connect(self.state / "history.db")) as history, history:
-            history.execute("UPDATE entries SET value = substr(value, 1, 99) WHERE key = ?",
-                            [f"job/{job}".encode()])
+        history = self.state / "history.db"
+        history.write_bytes(history.read_bytes().replace(b"job/7\x28\xb5", b"job/7\x28\xb4"))
         self.start_daemon()
         self.nexa("credit", "balance", "--account", f"escrow:{job}")
         self.assertEqual(self.daemon.wait(60), 1)

@@ -170,9 +170,10 @@ class StoredFiles(ResultTest):
         return sorted((self.folder / "st/jobs/1").glob("*/outputs"),
                       key=lambda path: not path.parent.name.startswith(canonical))
 
-    def refused(self, says):
-        for words in ([], ["--output", "never"], ["--archive", "never.tar"]):
-            self.fails(2, "job", "result", 1, "--state", "st", *words, says=says)
+    def refused(self, says, archive_says=None):
+        for words, text in (([], says), (["--output", "never"], says),
+                            (["--archive", "never.tar"], archive_says or says)):
+            self.fails(2, "job", "result", 1, "--state", "st", *words, says=text)
         self.assertEqual(list(self.folder.glob("never*")), [])
 
     def test_a_changed_result_is_replaced_by_an_intact_copy_or_refused(self):
@@ -189,7 +190,7 @@ class StoredFiles(ResultTest):
         (second / "out.txt").chmod(0o700)
         self.refused("have changed")
         shutil.rmtree(self.folder / "st/jobs/1")
-        self.refused("are missing")
+        self.refused("are missing", "of replica 1 of job 1 is damaged or missing")
 
     def test_a_lost_optional_file_or_an_added_one_is_noticed(self):
         self.accepted("mkdir d; echo 1 > d/a; echo 2 > b",
