@@ -147,21 +147,21 @@ void Scrubber::advance() {
   const bool is_urgent = !parts.empty();
   if (!is_urgent) parts = take_parts_of_pass();
   if (parts.empty()) return;
-  const auto steps = std::make_shared<std::vector<Step>>();
+  const auto batch = std::make_shared<std::vector<Step>>();
   std::set<core::Digest> inputs;
   for (const StoredPart part : parts) {
-    Step& step = steps->emplace_back(prepare(part, is_urgent));
+    Step& step = batch->emplace_back(prepare(part, is_urgent));
     // The tasks of an array share theirs.
     std::erase_if(step.inputs, [&](const core::Digest& one) { return !inputs.insert(one).second; });
   }
   is_busy_ = true;
   workers_.run(
-      [steps, state = events_.state()] {
-        for (Step& step : *steps) step.run(state);
+      [batch, state = events_.state()] {
+        for (Step& step : *batch) step.run(state);
       },
-      [this, steps, is_urgent, began = events_.now()] {
+      [this, batch, is_urgent, began = events_.now()] {
         is_busy_ = false;
-        for (Step& step : *steps) conclude(step);
+        for (Step& step : *batch) conclude(step);
         const core::Time now = events_.now();
         const core::Duration rest = rest_per_work * (now - began);
         if (is_urgent) {
