@@ -251,16 +251,14 @@ class Impossible(PrivateTest):
 class Shared(PrivateTest):
     """Several runs at a time."""
 
-    def setUp(self):
-        """No replica waits for a node that was drawn for it and is held at another job's gate."""
-        super().setUp()
-        self.private.mkdir(mode=0o700, parents=True)
-        (self.private / "cluster.yaml").write_text(
-            (SOURCES / "configs/local.yaml").read_text().replace(
-                "\nvalidation:\n", "\nvalidation:\n  partner_wait: 0s\n"))
-
     def start_gated(self, name):
         """A run whose two replicas wait at a gate."""
+        if not self.private.exists():
+            # No replica may wait for a node that was drawn for it and is held at another gate.
+            self.private.mkdir(mode=0o700, parents=True)
+            (self.private / "cluster.yaml").write_text(
+                (SOURCES / "configs/local.yaml").read_text().replace(
+                    "\nvalidation:\n", "\nvalidation:\n  partner_wait: 0s\n"))
         gate = Gate()
         self.addCleanup(gate.release)
         self.addCleanup(gate.close)
