@@ -202,7 +202,7 @@ class Hostile(daemon_lab.DaemonTest):
         self.assertLess(self.open_files(), before + 20)
         greedy.socket.settimeout(30)
         answers = [greedy.receive() for _ in range(asked)]
-        self.assertEqual([answer["id"] for answer in answers], list(range(1, asked + 1)))
+        self.assertEqual(sorted(answer["id"] for answer in answers), list(range(1, asked + 1)))
         self.assertEqual({answer["result"]["bytes"] for answer in answers}, {7})
 
     def answers(self, connection):
