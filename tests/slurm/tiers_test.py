@@ -53,7 +53,9 @@ class TiersTest(ScriptTest):
         for node in self.nodes[:4]:  # as like nodes
             node.pop("gpus", None)
             node["tier"] = "huge"
-        self.nodes[3]["misbehaves"] = {"as": "slow", "delay": "2s"}
+            # Their usual time, beside which the load of this machine is small.
+            node["misbehaves"] = {"as": "slow", "delay": "1s"}
+        self.nodes[3]["misbehaves"] = {"as": "slow", "delay": "5s"}
         # Six nodes share this machine, so with all tests they would slow each other more than that.
         self.change_cluster(nodes=self.nodes, screening={
             "period": "3s", "share": 0.05,
