@@ -316,7 +316,9 @@ class NativeReplica {
     outcome.error_tail = errors->substr(errors->size() - std::min(errors->size(), tail_bytes));
     std::string tail = outcome.error_tail;
     tail.erase(tail.find_last_not_of(" \t\r\n") + 1);
-    outcome.last_words = base::plain_line(tail.substr(tail.rfind('\n') + 1, longest_line));
+    tail.erase(0, tail.rfind('\n') + 1);
+    outcome.last_words =
+        base::plain_line(tail.substr(0, longest_line)) + (tail.size() > longest_line ? "…" : "");
   }
 
   Result<void> collect(const std::string& outputs) const {

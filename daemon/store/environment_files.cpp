@@ -24,6 +24,13 @@ core::Error environment_error(core::ErrorCode code, const JobRecord& job, const 
                           "submit the job file again");
 }
 
+/// As a sandbox quotes a line.
+std::string printable_bytes(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char byte) { return byte < ' ' || byte > '~'; }, '?');
+  return text;
+}
+
 }  // namespace
 
 core::Result<void> EnvironmentWriter::conceal(JobAsked& event,
@@ -99,11 +106,17 @@ std::string hide_values(const std::string& text, const Variables& variables) {
   constexpr std::size_t shortest_value = 4;
   constexpr std::size_t shortest_part = 8;
   std::vector<const std::string*> names(text.size());
-  for (const auto& [name, value] : variables) {
-    const std::size_t width = std::clamp(value.size(), shortest_value, shortest_part);
-    for (std::size_t at = 0; at + width <= text.size(); ++at) {
-      if (value.contains(std::string_view(text).substr(at, width)))
-        std::ranges::fill(std::span(names).subspan(at, width), &name);
+  const std::string quoted = printable_bytes(text);
+  const std::size_t cut = text.rfind("…");
+  for (const auto& [name, raw] : variables) {
+    const std::string value = printable_bytes(raw);
+    if (value.size() < shortest_value) continue;
+    const std::size_t width = std::min(value.size(), shortest_part);
+    for (std::size_t at = 0; at < quoted.size(); ++at) {
+      const bool is_cut = at < cut && cut - at < width;
+      const auto part = std::string_view(quoted).substr(at, is_cut ? cut - at : width);
+      if (is_cut ? value.starts_with(part) : part.size() == width && value.contains(part))
+        std::ranges::fill(std::span(names).subspan(at, part.size()), &name);
     }
   }
   std::string hidden;

@@ -42,8 +42,8 @@ class EnvironmentWriter {
 /// after a purge, `not_found` for a missing file, `corrupt` for a damaged one, `io`.
 core::Result<Variables> read_environment(const StateFolder& state, const JobRecord& job);
 
-/// Replaces each value by `<NAME>`, and also its parts of eight bytes or more, since a quoted line
-/// may be cut. A value of up to three bytes cannot be told from other text, and stays.
+/// Replaces each value by `<NAME>`, and also its parts of eight bytes or more, and its start before
+/// the `…` of a cut. A value of up to three bytes cannot be told from other text, and stays.
 std::string hide_values(const std::string& text, const Variables& variables);
 
 /// Succeeds if the job has no such file. Errors: `io`.

@@ -118,9 +118,11 @@ class VirtualNodes(Secrets, ApiTest):
 
     def test_the_cause_of_a_failure_quotes_no_secret(self):
         lines = {"using $KEY now": "using <KEY> now", "${KEY:3:12}.": "<KEY>.",
-                 "$(printf %0148d 0) $KEY": "0 <KEY>…"}
+                 "$(printf %0148d 0) $KEY": "0 <KEY>…", "$(printf %0154d 0) $KEY": "0 <KEY>…",
+                 "as $PHRASE": "as <PHRASE>"}
         for line, recorded in lines.items():
-            job = self.new_job(script=f'echo "{line}" >&2; exit 2')
+            job = self.new_job(script=f'echo "{line}" >&2; exit 2',
+                               environment={"KEY": self.secret, "PHRASE": "grüne Tür"})
             self.assertEqual(self.wait_for([job]), {job: "failed"})
             self.succeeds("job", "purge", job)
             self.assertIn(recorded + "'", self.nexa("job", "verdict", job).stdout)
