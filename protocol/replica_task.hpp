@@ -144,6 +144,8 @@ enum class FailedHow : std::uint8_t {
 };
 
 std::string_view to_text(FailedHow how);
+/// Whether the word names an end of the job itself, so that its message may quote the job.
+bool is_failure_of_job(std::string_view how);
 
 /// `failed.json`.
 struct ReplicaFailure {
@@ -152,6 +154,7 @@ struct ReplicaFailure {
   std::string message;  ///< for a person, starting in lower case
   std::string hint;
   isolation::Usage usage;
+  bool is_of_input = false;  ///< what nexad had to provide was missing or damaged
   friend bool operator==(const ReplicaFailure&, const ReplicaFailure&) = default;
 };
 

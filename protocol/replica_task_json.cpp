@@ -1,5 +1,7 @@
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <span>
 
 #include "base/text/json_record.hpp"
 #include "base/text/strict_json.hpp"
@@ -164,6 +166,7 @@ void fields(JsonRecord& json, ReplicaFailure& failure) {
   json.field("message", failure.message);
   json.field("hint", failure.hint);
   fields(json, failure.usage);
+  if (json.has("is_of_input", failure.is_of_input)) json.field("is_of_input", failure.is_of_input);
 }
 
 template <class Record>
@@ -197,6 +200,11 @@ void output_fields(JsonRecord& json, core::JobOutput& output) {
 
 std::string_view to_text(FailedHow how) {
   return how_names.at(static_cast<std::size_t>(how));
+}
+
+bool is_failure_of_job(std::string_view how) {
+  constexpr auto count = static_cast<std::size_t>(FailedHow::output_refused) + 1;
+  return std::ranges::contains(std::span(how_names).first(count), how);
 }
 
 std::string to_json(const ReplicaTask& task) {

@@ -141,7 +141,7 @@ class Executor {
       : folder_(folder), task_(task) {}
 
   Ending execute() {
-    if (auto ready = prepare_sources(task_); !ready) return failure_of_source(ready.error());
+    if (auto ready = prepare_sources(task_); !ready) return failure_of_input(ready.error());
     if (!task_.container.empty()) {
       auto provided =
           isolation::provide_image(task_.images, task_.container, cancellation_.descriptor());
@@ -187,7 +187,7 @@ class Executor {
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_source(ran.error());
     // Again, since the job may have read them hours after its start.
-    if (auto verified = verify_inputs(task_); !verified) return failure_of_source(verified.error());
+    if (auto verified = verify_inputs(task_); !verified) return failure_of_input(verified.error());
     if (auto verified = task_.container.empty() ? Result<void>() : isolation::verify_image(image_);
         !verified)
       return failure_of_node(verified.error());

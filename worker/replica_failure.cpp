@@ -157,6 +157,12 @@ protocol::ReplicaFailure failure_of_source(const core::Error& error) {
   return failure;
 }
 
+protocol::ReplicaFailure failure_of_input(const core::Error& error) {
+  protocol::ReplicaFailure failure = failure_of_source(error);
+  failure.is_of_input = failure.how == protocol::FailedHow::unavailable;
+  return failure;
+}
+
 protocol::ReplicaFailure failure_of_outputs(const core::Error& error, const std::string& folder) {
   protocol::ReplicaFailure failure = failure_of_node(error);
   const std::string before = folder + '/';

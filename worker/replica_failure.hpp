@@ -19,8 +19,9 @@ protocol::ReplicaFailure failure_of_image(const core::Error& error);
 /// Of what copying or hashing the outputs said; `folder`, where they lie, is left out of the
 /// message.
 protocol::ReplicaFailure failure_of_outputs(const core::Error& error, const std::string& folder);
-/// Of a software directory or an input from an earlier job.
+/// Of a software directory, or of the sandbox.
 protocol::ReplicaFailure failure_of_source(const core::Error& error);
+protocol::ReplicaFailure failure_of_input(const core::Error& error);
 protocol::ReplicaFailure failure_of_missing_output(const std::string& path);
 protocol::ReplicaFailure failure_by_cancellation();
 

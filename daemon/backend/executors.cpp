@@ -70,18 +70,10 @@ bool is_of_lost_replica(const std::string& folder, const JobRecord& job,
           result->binding->contract != job.plan.contract_digest);
 }
 
-/// A replica without its input or variables would count against its node, if others have had them.
-/// Otherwise all replicas fail alike, and so does the job. Only `software` is the node's own.
-bool is_fault_of_nexad(const EventSink& events, const JobRecord& job, const ReplicaLost& lost) {
-  const auto has_result = [](const ReplicaRecord& one) { return one.commitment.has_value(); };
-  return lost.how == to_text(protocol::FailedHow::unavailable) &&
-         (job.decided || job.control || std::ranges::any_of(job.replicas, has_result)) &&
-         (job.description.software.empty() || !environment_of_run(events, job));
-}
-
 }  // namespace
 
-ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped) {
+ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped,
+                         bool has_run) {
   if (const auto text = base::read_file(folder + "/commit.json", longest_record)) {
     if (const auto commit = protocol::parse_replica_commit(*text, "commit.json")) {
       return ReplicaCommitted{.job = key.job,
@@ -112,6 +104,7 @@ ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& 
           how == protocol::FailedHow::machine) {
         lost.ending = coordinator::ReplicaEnding::node_lost;
       }
+      if (failure->is_of_input && has_run) lost.ending = coordinator::ReplicaEnding::aborted;
     }
   }
   // Bubblewrap dies with the executor, but for one that had only just begun.
@@ -131,7 +124,10 @@ void record_end(EventSink& events, const core::ReplicaAttempt& key,
   if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
   if (replica->attempt != key.attempt) return;
   const std::string folder = events.folder_of(*job, *replica);
-  ClusterFact left = what_is_left(folder, key, replica->stopped);
+  const auto has_result = [](const ReplicaRecord& one) { return one.commitment.has_value(); };
+  ClusterFact left =
+      what_is_left(folder, key, replica->stopped,
+                   job->decided || job->control || std::ranges::any_of(job->replicas, has_result));
   if (std::holds_alternative<ReplicaCommitted>(left) &&
       is_of_lost_replica(folder, *job, *replica)) {
     left = ReplicaLost{.job = key.job,
@@ -145,16 +141,12 @@ void record_end(EventSink& events, const core::ReplicaAttempt& key,
   }
   auto* const lost = std::get_if<ReplicaLost>(&left);
   if (lost != nullptr && lost->message.size() > longest_failure_message) {
-    lost->message = base::plain_line(lost->message.substr(0, longest_failure_message));
+    lost->message = base::plain_line(lost->message.substr(0, longest_failure_message)) + "…";
   }
-  // Only these messages quote the job.
-  if (lost != nullptr && lost->ending == coordinator::ReplicaEnding::error &&
-      lost->how != to_text(protocol::FailedHow::unavailable)) {
+  if (lost != nullptr && protocol::is_failure_of_job(lost->how)) {
     lost->message = without_secrets(events, *job, lost->message)
                         .value_or("the job failed; see its standard error");
   }
-  if (lost != nullptr && is_fault_of_nexad(events, *job, *lost))
-    lost->ending = coordinator::ReplicaEnding::aborted;
   if (lost == nullptr || !retry || !retry(*lost)) static_cast<void>(events.tell(left).has_value());
 }
 

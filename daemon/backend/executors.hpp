@@ -77,8 +77,10 @@ class Executors {
 };
 
 /// What the executor of a replica has left in its folder, as a fact: committed, failed, or lost
-/// where it left nothing. `stopped`: it was told to end.
-ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped);
+/// where it left nothing. `stopped`: it was told to end. `has_run`: another replica has had the
+/// job's inputs, so that a failure for lack of them would count against this node.
+ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped,
+                         bool has_run = false);
 
 /// Records the end of a replica from the files in its directory, unless the attempt has ended or
 /// been replaced. A loss is not recorded if `retry` returns true.

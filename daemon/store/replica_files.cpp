@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
@@ -87,13 +86,10 @@ ReplicaFiles::ReplicaFiles(const StateFolder& state, const JobRecord& job,
                            std::shared_ptr<DamageLog> damage)
     : ReplicaFiles(state, {job.id, replica.replica, replica.attempt}, readers, std::move(damage)) {
   if (job.purged && job.purged->outputs && job.purged->logs) return;
-  using How = protocol::FailedHow;
-  const auto is_cause = [&](How how) { return replica.lost->how == to_text(how); };
   if (replica.commitment) {
     last_record_ = "commit.json";
-  } else if (replica.lost &&
-             std::ranges::any_of(std::array{How::exit_status, How::signal, How::output_missing},
-                                 is_cause)) {
+  } else if (replica.lost && replica.lost->ending == coordinator::ReplicaEnding::error &&
+             protocol::is_failure_of_job(replica.lost->how)) {
     last_record_ = "failed.json";
   }
 }

@@ -107,12 +107,25 @@ class Results(Damage):
         self.assertIn(f"replica 2 of job {job}", self.storage("problem")["found"])
 
     def test_a_failed_job_that_lost_its_files_has_not_ended_without_any(self):
-        job = self.submit(EXACT.replace("echo read", "exit 3"))
-        self.assertEqual(self.wait_for([job]), {job: "failed"})
-        shutil.rmtree(self.state / f"jobs/{job}")
-        self.fails(2, "job", "log", job, "--replica", 1, says="is damaged or missing")
-        self.fails(2, "job", "result", job, "--replica", 1, "--output", "out", says="damaged")
-        self.assertIn(f"of job {job}", self.storage("problem")["found"])
+        jobs = [self.submit(EXACT.replace("echo read", end))
+                for end in ("exit 3", "rm out; mkfifo out")]
+        self.assertEqual(self.wait_for(jobs), dict.fromkeys(jobs, "failed"))
+        for job in jobs:
+            shutil.rmtree(self.state / f"jobs/{job}")
+            self.fails(2, "job", "log", job, "--replica", 1, says="is damaged or missing")
+            self.fails(2, "job", "result", job, "--replica", 1, "--output", "out", says="damaged")
+        self.assertIn(f"of job {jobs[0]}", self.storage("problem")["found"])
+
+    def test_a_damaged_input_counts_against_no_node_that_also_needs_software(self):
+        self.write("apps/tool", "")
+        self.write("cluster.yaml", self.cluster + f"software: ['{self.folder}/apps']\n")
+        self.restart_daemon()
+        job = self.finished(EXACT + f"software: ['{self.folder}/apps']\n")
+        flip(cached(self.state, b"1200\n"), b"2")
+        self.succeeds("dispute", "open", job)
+        wait_until(lambda: self.document("dispute", "list")["disputes"][0]["state"] != "open")
+        self.assertEqual({members["ending"] for word, members in self.facts()
+                          if word == "replica_lost"}, {"aborted"})
 
     def test_a_result_that_is_damaged_before_its_examination_is_no_lie(self):
         gate = self.new_gate()
@@ -164,6 +177,9 @@ class Records(Damage):
         (self.state / "facts.jsonl").unlink()
         second = self.finished()
         self.kill_daemon()
+        self.start_daemon()
+        (self.state / "facts.jsonl").unlink()
+        self.stop_daemon()
         self.start_daemon()
         self.assertEqual(self.wait_for([first, second]), {first: "accepted", second: "accepted"})
 

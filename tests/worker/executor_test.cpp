@@ -167,6 +167,7 @@ TEST_P(Executor, AnInputWithAnotherDigestIsNamedAndNotUsed) {
                   .sha256 = base::sha256("1200")}};
   const protocol::ReplicaFailure failure = runner_.execute(task).failure();
   EXPECT_EQ(failure.how, protocol::FailedHow::unavailable);
+  EXPECT_TRUE(failure.is_of_input);
   EXPECT_NE(failure.message.find("'dose' is damaged"), std::string::npos) << failure.message;
 }
 
