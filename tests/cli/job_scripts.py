@@ -47,10 +47,28 @@ class Pipes(ScriptTest):
                  "(shopt -s lastpipe; yes f | read -r x; echo $x)": "f",
                  "{ seq 999999; echo done > w; } | head -0; cat w": "done",
                  "sh -c 'yes g; exit $?' | head -1": "g",
-                 "exec 3< <(sleep 99); (kill $!); cat <&3; echo killed": "killed",
+                 "exec 3< <(echo; sleep 99); read -r <&3; (kill $!); cat <&3; echo hit": "hit",
                  "false | cat || echo caught": "caught",
                  "(set +o pipefail; false | echo lenient)": "lenient",
                  "echo ${LD_PRELOAD-none}:$#": "none:0"}
+        out = self.result("exec > out\n" + "\n".join(lines)) / "out"
+        self.assertEqual(out.read_text().split(), list(lines.values()))
+
+    def test_a_program_that_ignores_sigpipe_fails_only_if_its_output_was_taken(self):
+        count = "python3 -c 'for i in range(10**7): print(i)'"
+        lines = {f"{count} | head -1": "0", f"timeout 50 {count} $(echo word) | head -1": "0",
+                 f"if {count} | grep -q 5; then echo found; else echo missed; fi": "found",
+                 "echo 999999 | xargs seq | head -1": "1",
+                 "python3 -c 'print(7); exit(3)' | head -1 || echo failed": "7 failed",
+                 "{ seq 999999; false; } | head -1 || echo failed": "1 failed"}
+        out = self.result("exec > out\n" + "\n".join(lines)) / "out"
+        self.assertEqual(out.read_text().split(), " ".join(lines.values()).split())
+
+    def test_a_pipe_carries_what_it_would_in_any_shell(self):
+        lines = {"seq 300000 | cat | tail -1": "300000", "x=$(seq 50000); echo ${#x}": "288893",
+                 "{ (sleep 0.2; echo late) & echo early; } | sort | paste -sd,": "early,late",
+                 "seq 20000 | { sleep 0.2; wc -l; }": "20000",
+                 "echo ready > log; tail -f log | grep -m1 ready": "ready"}
         out = self.result("exec > out\n" + "\n".join(lines)) / "out"
         self.assertEqual(out.read_text().split(), list(lines.values()))
 

@@ -5,28 +5,31 @@
 // this library reports such a writer to the shell as successful.
 //
 // The status alone is no proof: in `bash pipeline.sh | sort`, the script may have aborted on a pipe
-// of its own. So each writer gets a parent that holds the pipe open, and looks at it when the
-// writer has ended. If it has no reader then, the reader has left without waiting for the end.
+// of its own. And a program that ignores the signal, such as Python, ends as after any other error.
+// So each writer gets a parent, which relays its output and sees whether the reader refuses it.
 //
 // The library has no C++ runtime and no versioned symbols, so that any C library can load it.
 
 #include <dlfcn.h>
 #include <poll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <sys/prctl.h>
 #include <csignal>
 
-namespace {
+#include "isolation/sandbox/pipes/pipe_relay.hpp"
 
-constexpr int signal_status = 128;
+namespace {
 
 int new_pipe = -1;  ///< the write end that the next child may make its output
 int own_pipe = -1;  ///< the same in that child
 /// How many more children of a writer may lose their reader. The limit ends an endless loop.
 int excuses = 0;
+/// Shared with the writer's parent: the writer is a subshell that has run a command.
+bool* has_children = nullptr;
 
 template <class Function>
 Function* replaced(const char* name) {
@@ -40,54 +43,44 @@ auto* const real_dup2 = replaced<int(int, int)>("dup2");
 
 /// Whether a child has ended because nobody reads this process's output.
 bool has_lost_its_reader(int status) {
-  // A subshell or a script passes the signal on as its exit status.
-  const bool got_sigpipe =
-      WIFSIGNALED(status) ? WTERMSIG(status) == SIGPIPE
-                          : WIFEXITED(status) && WEXITSTATUS(status) == signal_status + SIGPIPE;
   pollfd output{STDOUT_FILENO, 0, 0};
-  return got_sigpipe && ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0;
+  return nexa::pipes::is_sigpipe(status) && ::poll(&output, 1, 0) == 1 &&
+         (output.revents & POLLERR) != 0;
 }
 
 /// Any other end of a pipe would keep a SIGPIPE or an end of file from its process.
-void close_all_but_output() {
-  ::close(STDIN_FILENO);
+void close_all_but_input_and_output() {
   if (::syscall(SYS_close_range, STDERR_FILENO, ~0U, 0) == 0) return;
   constexpr int most_descriptors = 1024;  // before Linux 5.9
   for (int descriptor = STDERR_FILENO; descriptor < most_descriptors; ++descriptor)
     ::close(descriptor);
 }
 
-/// A sender that has ended was a short command such as `kill`.
-bool is_of_script(pid_t sender) {
-  const pid_t group = ::getpgid(sender);
-  return sender != 0 && (sender == ::getppid() || group < 0 || group == ::getpgrp());
-}
-
-/// All `signals` are blocked.
-[[noreturn]] void supervise(pid_t writer, const sigset_t& signals) {
-  close_all_but_output();
-  int status = 0;
-  while (::wait4(writer, &status, WNOHANG, nullptr) == 0) {
-    // The script knows only this process. Others signal the writer itself.
-    siginfo_t sent{};
-    const int number = ::sigwaitinfo(&signals, &sent);
-    if (number > 0 && number != SIGCHLD && is_of_script(sent.si_pid)) ::kill(writer, number);
-  }
-  if (has_lost_its_reader(status)) ::_exit(0);
-  ::_exit(WIFSIGNALED(status) ? signal_status + WTERMSIG(status) : WEXITSTATUS(status));
-}
-
 /// Returns in the writer. Without a further process, plain `pipefail` applies.
 void become_supervised_writer() {
+  void* const shared =
+      ::mmap(nullptr, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  int ends[2];  // NOLINT(modernize-avoid-c-arrays): no C++ runtime
+  if (shared == MAP_FAILED || real_pipe(ends) != 0) return;
+  has_children = static_cast<bool*>(shared);
   sigset_t all;
   sigset_t before;
   ::sigfillset(&all);
   ::sigprocmask(SIG_BLOCK, &all, &before);  // NOLINT(concurrency-mt-unsafe): one thread
   const pid_t writer = real_fork();
-  if (writer > 0) supervise(writer, all);
-  if (writer == 0) ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
-  ::sigprocmask(SIG_SETMASK, &before, nullptr);         // NOLINT(concurrency-mt-unsafe)
-  excuses = 1000;
+  if (writer > 0) {
+    real_dup2(ends[0], STDIN_FILENO);
+    close_all_but_input_and_output();
+    nexa::pipes::relay_until_end(writer, all, *has_children);
+  }
+  if (writer == 0) {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
+    real_dup2(ends[1], STDOUT_FILENO);
+    excuses = 1000;
+  }
+  ::close(ends[0]);
+  ::close(ends[1]);
+  ::sigprocmask(SIG_SETMASK, &before, nullptr);  // NOLINT(concurrency-mt-unsafe)
 }
 
 /// In `{ cat a; work; } | head`, `set -e` must not skip the work, since the pipe will succeed.
@@ -120,6 +113,8 @@ NEXA_REPLACE(int, close, (int descriptor)) {
 }
 
 NEXA_REPLACE(pid_t, fork, ()) {
+  // A command substitution has a pipe of its own.
+  if (has_children != nullptr && new_pipe < 0) *has_children = true;
   const pid_t child = real_fork();
   if (child == 0) own_pipe = new_pipe;
   if (child >= 0) new_pipe = -1;
