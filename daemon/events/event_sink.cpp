@@ -2,10 +2,12 @@
 
 #include <spdlog/spdlog.h>
 #include <sys/random.h>
+#include <unistd.h>
 #include <algorithm>
 #include <cerrno>
 #include <utility>
 
+#include "daemon/events/earlier_secrets.hpp"
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/restore.hpp"
 #include "daemon/store/state_identity.hpp"
@@ -47,7 +49,11 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
     was_restored_ = daemon::was_restored(state_) || mark_->is_ahead_of(*cluster_);
   }
   const bool is_of_earlier_format = !store_->log().is_of_current_format();
-  if (is_of_earlier_format) spdlog::info("continuing the event log in the current format");
+  if (is_of_earlier_format) {
+    spdlog::info("continuing the event log in the current format");
+    if (auto done = base::replace_file(base::posix_storage(), state_.upgrade_mark(), ""); !done)
+      return done;
+  }
   if (options_.is_successor || is_of_earlier_format) {
     if (auto done = store_->close_segment(); !done) return done;
   }
@@ -98,7 +104,16 @@ Result<void> EventSink::record_restart(const std::string& version) {
 }
 
 Result<void> EventSink::end_recovery() {
-  if (has_replayed_) {
+  if (::access(state_.upgrade_mark().c_str(), F_OK) == 0) {
+    if (const auto done = conceal_earlier_secrets(*this); !done) {
+      spdlog::error("the variables of earlier jobs stay in the state until the next start: {}: {}",
+                    done.error().where.file, done.error().message);
+      damage().unreadable_record.reset();
+    } else {
+      ::unlink(state_.upgrade_mark().c_str());
+    }
+    concerned_.clear();
+  } else if (has_replayed_) {
     // A takeover should not wait for it. Without any snapshot, a kill would repeat the long replay.
     const bool in_background = options_.writes_in_background && store_->writer().covered() != 0;
     if (auto done = compact(true, in_background); !done) return done;

@@ -76,7 +76,8 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "call_begun",
     "call_answered",
     "records_expired",
-    "restore_confirmed"};
+    "restore_confirmed",
+    "values_concealed"};
 
 using base::JsonRecord;
 
@@ -142,6 +143,15 @@ void fields(JsonRecord& json, Restarted& fact) {
 
 void fields(JsonRecord& json, RestoreConfirmed& fact) {
   json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, ValuesConcealed& fact) {
+  json.field("job", fact.job.value);
+  json.field("contract", fact.contract);
+  json.field("salt", fact.salt);
+  json.field("names", fact.names);
+  json.field("digests", fact.digests);
+  json.field("failures", fact.failures);
 }
 
 void fields(JsonRecord& json, JobAsked& fact) {

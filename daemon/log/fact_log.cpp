@@ -121,7 +121,8 @@ Result<void> read_closed(base::Storage& storage, const std::vector<LogSegment>& 
     const LogSegment& segment = segments[i];
     const auto file = storage.open(segment.path, base::Storage::Mode::read);
     if (!file) return file.error();
-    if (const auto& expected = segments[i + 1].previous) {
+    // `edit_segment` gives a segment checksums of its own.
+    if (const auto& expected = segments[i + 1].previous; expected && !segment.has_checksums()) {
       const auto found = digest_of_segment(**file, expected->bytes);
       if (!found) return found.error();
       if (*found != *expected) return damaged_log(segment, 0, "the checksum does not match");

@@ -194,8 +194,9 @@ core::TaskNaming naming_of(const Cluster& cluster, const ArrayRecord& array) {
   core::TaskNaming naming;
   const JobRecord* const job = array.tasks.empty() ? nullptr : cluster.find(array.tasks[0].job);
   if (job == nullptr) return naming;
-  for (const auto& variable : job->description.environment)
-    naming.variables.push_back(variable.first);
+  for (const auto& [name, value] : job->description.environment) {
+    if (!job->handling.conceals(name)) naming.variables.push_back(name);
+  }
   return naming;
 }
 

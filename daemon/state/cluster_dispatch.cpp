@@ -26,6 +26,16 @@ class Cluster::Dispatch {
     set_suspended(false);
     return {};
   }
+  Done operator()(const ValuesConcealed& fact) const {
+    if (const FinalJob* const found = to_.find_final(fact.job)) {
+      FinalJob changed = *found;
+      fact.apply_to(changed.record);
+      to_.stored_.put(std::move(changed));
+    } else if (const auto live = to_.jobs_.find(fact.job); live != to_.jobs_.end()) {
+      fact.apply_to(live->second);
+    }
+    return {};
+  }
   Done operator()(const AccountRestricted& fact) const { return to_.billing_.apply(fact); }
   Done operator()(const SlurmJobsBilled& fact) const {
     return to_.billing_.apply(fact, to_.setup_, to_.nodes_, to_.treasury_, now_);

@@ -22,6 +22,7 @@
 #include "daemon/state/result_comparison.hpp"
 #include "daemon/state/screening_events.hpp"
 #include "daemon/state/token_record.hpp"
+#include "daemon/state/values_concealed.hpp"
 #include "daemon/state/workflow_events.hpp"
 #include "formats/config/cluster_file.hpp"
 #include "tier/named_figures.hpp"
@@ -321,7 +322,7 @@ using ClusterFact =
                  ReplicaTicked, JobAssigned, JobRated, HostClassReported, CheckObserved,
                  CheckReplicaPlaced, CheckReplicaEnded, ArrayDefined, WorkflowDefined, InputsStaged,
                  NodesRanked, CheckRepeatAsked, ClockSet, StorageChanged, Stalled, CallBegun,
-                 CallAnswered, RecordsExpired, RestoreConfirmed>;
+                 CallAnswered, RecordsExpired, RestoreConfirmed, ValuesConcealed>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

@@ -131,6 +131,13 @@ JobDescription without_values(JobDescription job, const JobHandling& handling) {
   return job;
 }
 
+std::string contract_with(const std::string& contract,
+                          const std::vector<std::pair<std::string, std::string>>& variables) {
+  Json json = Json::parse(contract);
+  for (const auto& [name, value] : variables) json["description"]["environment"][name] = value;
+  return json.dump();
+}
+
 std::string contract_text(const std::string& cluster, core::JobId id, const std::string& user,
                           const JobDescription& job, const Redundancy& rules) {
   const Json json{{"schema", "nexa.contract/1"},

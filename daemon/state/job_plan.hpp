@@ -1,6 +1,8 @@
 #pragma once
 
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
@@ -38,6 +40,10 @@ std::string comparator_text(const core::JobDescription& job);
 
 /// The description for the contract, which has no value of any variable.
 core::JobDescription without_values(core::JobDescription job, const JobHandling& handling);
+
+/// The same contract with these values of its variables.
+std::string contract_with(const std::string& contract,
+                          const std::vector<std::pair<std::string, std::string>>& variables);
 
 /// The contract of a job: `{"schema":"nexa.contract/1","cluster":…,"job":…,"user":…,…}`.
 std::string contract_text(const std::string& cluster, core::JobId id, const std::string& user,

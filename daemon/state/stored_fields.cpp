@@ -56,7 +56,7 @@ NEXA_STORED(daemon::ControlRecord, node, answer, reading, tests, repeats);
 NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
 NEXA_STORED(daemon::JobRating, stars, comment, nodes);
 NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_python, software,
-            workflow_directory, salt, concealed);
+            workflow_directory, salt, concealed, was_concealed_later);
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
             purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources,

@@ -25,6 +25,8 @@ struct JobHandling {
   /// Sorted: the variables whose values its description has only as digests. Its contract has
   /// digests of all. See `read_environment`.
   std::vector<std::string> concealed{};
+  /// The digest of its contract covers the values themselves. See `ValuesConcealed`.
+  bool was_concealed_later = false;
 
   [[nodiscard]] bool conceals(const std::string& variable) const {
     return std::ranges::binary_search(concealed, variable);

@@ -48,6 +48,8 @@ class StateFolder {
   [[nodiscard]] std::string acknowledged() const { return path_ + "/acknowledged"; }
   [[nodiscard]] std::string identity() const { return path_ + "/identity"; }
   [[nodiscard]] std::string clock_mark() const { return path_ + "/clock"; }
+  /// It exists until `conceal_earlier_secrets` has succeeded.
+  [[nodiscard]] std::string upgrade_mark() const { return path_ + "/upgrading"; }
   [[nodiscard]] std::string leases() const { return path_ + "/lease"; }
   [[nodiscard]] std::string ledger() const { return path_ + "/ledger.jsonl"; }
   [[nodiscard]] std::string snapshot() const { return path_ + "/snapshot"; }

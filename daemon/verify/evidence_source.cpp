@@ -96,7 +96,8 @@ Result<EvidenceSource> EvidenceSource::collect(EventSink& events, const Keys& ke
   JobEvidence& evidence = source.evidence_;
   evidence.job = std::to_string(job.id.value);
   // The contract of a job of release 0.4.0 has the values of its variables.
-  if (job.handling.salt || job.batch_job || job.description.environment.empty())
+  if ((job.handling.salt && !job.handling.was_concealed_later) || job.batch_job ||
+      job.description.environment.empty())
     evidence.contract = job.plan.contract;
   evidence.was_replaced = replaced_at(job).has_value();
   evidence.contract_digest = job.plan.contract_digest;
@@ -139,8 +140,11 @@ Result<void> EvidenceSource::disclose_environment(const StateFolder& state, cons
   const auto variables = read_environment(state, job);
   if (!variables) return variables.error();
   evidence_.contract = job.plan.contract;
-  if (job.handling.salt)
+  if (job.handling.was_concealed_later) {
+    evidence_.contract = contract_with(job.plan.contract, *variables);
+  } else if (job.handling.salt) {
     evidence_.environment = verify::disclosure_text(*job.handling.salt, *variables);
+  }
   return {};
 }
 

@@ -4,8 +4,8 @@ Slurm clusters with native jobs and with checks.
 
 usage, as root: NEXA=BUILD/cli/nexa SOURCE_DIR=. FIXTURE=PREFIX make_service_fixtures.py [CLASS]
 
-It writes PREFIX-NAME.tar.gz for mesh, agents, workflows, tiers, slurm, checks and screening.
-Their keys and tokens belong to these made-up clusters alone.
+It writes PREFIX-NAME.tar.gz for mesh, agents, workflows, secrets, tiers, slurm, checks and
+screening. Their keys and tokens belong to these made-up clusters alone.
 """
 
 import json
@@ -171,6 +171,50 @@ class Workflows(ApiTest):
         save(self, "workflows", expected,
              {"state.yaml": self.cluster_file, "project": self.folder / "project"},
              self.stop_during_a_step)
+
+
+class Secrets(ApiTest):
+    """Jobs in every state with one secret, before and after the event log was archived."""
+
+    cluster = with_long_periods(FOUR_NODES)
+    secret = "made-up-secret-4c1f09"
+
+    def submit_with_secret(self, script='printf %s "$KEY" | sha256sum | cut -c-64 > r', **keys):
+        path = self.write("job.yaml", json.dumps({"name": "job", "script": script, "outputs": ["r"],
+                                                  "environment": {"KEY": self.secret}, **keys}))
+        return self.document(*self.alice, "submit", path)["jobs"][0]["job"]
+
+    def finish(self, **jobs):
+        wait_until(lambda: not self.document("queue")["jobs"])
+        self.jobs |= jobs
+
+    def test_make(self):
+        self.alice = ("--server", self.url, "--token",
+                      self.token("alice", "submit", "--expires", "never"))
+        self.jobs = {}
+        self.finish(archived=self.submit_with_secret())
+        self.succeeds("backup", "--archive-log", "segments", "--socket", self.socket)
+        self.finish(accepted=self.submit_with_secret(), purged=self.submit_with_secret(),
+                    failed=self.submit_with_secret('echo "no licence for $KEY" >&2; exit 2'),
+                    indexes=self.submit_with_secret(array="0-1"),
+                    sweep=self.submit_with_secret(array={"values": {"D": [1, 2]}}))
+        self.succeeds("job", "purge", self.jobs["purged"])
+        self.succeeds(*self.alice, "job", "result", self.jobs["accepted"], "--archive", "old.tar")
+        with tarfile.open(self.folder / "old.tar") as archive:
+            contract = archive.extractfile(f"{self.jobs['accepted']}.evidence/contract.json").read()
+        for node in ("cpu-1", "cpu-2", "cpu-3", "cpu-4", "hpc-1"):
+            self.succeeds("node", "drain", node)
+        self.jobs["open"] = self.submit_with_secret()
+        contracts = {row["job"]: self.document("job", "show", row["job"])["contract"]
+                     for row in self.document("queue", "--all", "--tasks")["jobs"]}
+        save(self, "secrets", {"secret": self.secret, "token": self.alice[3], "jobs": self.jobs,
+                               "contract": contract.decode(), "contracts": contracts},
+             {"state.yaml": self.cluster_file, "segments": self.folder / "segments"},
+             self.stop_with_whole_log)
+
+    def stop_with_whole_log(self):
+        self.stop_daemon()
+        shutil.copytree(self.folder / "segments", self.state / "log", dirs_exist_ok=True)
 
 
 class Tiers(ApiTest):
