@@ -105,12 +105,15 @@ Result<void> EventSink::record_restart(const std::string& version) {
 
 Result<void> EventSink::end_recovery() {
   if (::access(state_.upgrade_mark().c_str(), F_OK) == 0) {
-    if (const auto done = conceal_earlier_secrets(*this); !done) {
+    auto done = conceal_earlier_secrets(*this);
+    if (done) store_->drop_replaced_records();
+    if (done) done = snapshot_now();
+    if (done) {
+      ::unlink(state_.upgrade_mark().c_str());
+    } else {
       spdlog::error("the variables of earlier jobs stay in the state until the next start: {}: {}",
                     done.error().where.file, done.error().message);
       damage().unreadable_record.reset();
-    } else {
-      ::unlink(state_.upgrade_mark().c_str());
     }
     concerned_.clear();
   } else if (has_replayed_) {

@@ -54,6 +54,7 @@ class HistoryFile final : public JobHistory {
   void set_damage_mark() const;
   /// After a snapshot of the rebuilt state.
   void clear_damage_mark() const;
+  void force_commit() { keys_.force_commit(); }
 
  private:
   HistoryFile(std::string path, bool read_only)

@@ -53,6 +53,9 @@ class HistoryKeys {
   void set(const std::string& key, Value value) { changes_[key] = std::move(value); }
   void erase(const std::string& key) { changes_[key] = {}; }
 
+  /// Lets the next commit happen even without changes, so that it deletes outdated `undo/` keys.
+  void force_commit() { erase("none"); }
+
   /// Takes the changes, which follow from the first `events`. `snapshot`: the events of the latest
   /// durable one, or zero. Nothing if there is nothing to write. Otherwise `end_commit` must follow
   /// before the next call.

@@ -78,6 +78,8 @@ class StateStore {
 
   /// Must follow `compact` at once. See `StateWriter`; `finish_writing` gives any error.
   void begin_writing(bool with_snapshot, bool in_background);
+  /// The next compaction deletes the earlier versions of records that the snapshot does not need.
+  void drop_replaced_records() { history_->force_commit(); }
   [[nodiscard]] const StateWriter& writer() const { return *writer_; }
   core::Result<void> finish_writing();
   /// All three, without the background.
