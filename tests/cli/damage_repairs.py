@@ -119,7 +119,8 @@ class Results(Damage):
     def test_a_damaged_input_counts_against_no_node_that_also_needs_software(self):
         self.write("apps/tool", "")
         self.write("cluster.yaml", self.cluster + f"software: ['{self.folder}/apps']\n")
-        self.restart_daemon()
+        self.stop_daemon()
+        self.start_daemon()
         job = self.finished(EXACT + f"software: ['{self.folder}/apps']\n")
         flip(cached(self.state, b"1200\n"), b"2")
         self.succeeds("dispute", "open", job)

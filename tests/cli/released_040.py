@@ -108,6 +108,8 @@ class Release040Secrets(earlier.Served, DaemonTest):
         self.assert_sound()
 
     def test_a_purge_removes_the_secret(self):
+        self.assertLessEqual({"state/facts.jsonl", "state/history.db", "state/snapshot"},
+                             set(self.holders("state")))
         self.assert_a_purge_leaves_nothing()
 
     def test_a_purge_removes_the_secret_if_events_are_archived(self):
