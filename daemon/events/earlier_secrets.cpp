@@ -60,8 +60,10 @@ core::Result<void> conceal_record(EventSink& events, EnvironmentWriter& files, c
   }
   if (job.purged) events.purge_again(job.id);
   // A repeat reads the file of its job.
-  const auto done = repeats_a_job(job) ? delete_environment(events.state(), job.id) : files.sync();
-  return done ? events.tell(event) : done;
+  if (repeats_a_job(job)) {
+    if (auto done = delete_environment(events.state(), job.id); !done) return done;
+  }
+  return events.tell(event);
 }
 
 core::Result<void> conceal_records(EventSink& events) {
@@ -79,10 +81,15 @@ core::Result<void> conceal_records(EventSink& events) {
       jobs.push_back(job.id);
   });
   EnvironmentWriter files(events.state());
-  for (const core::JobId id : jobs) {
-    const JobRecord* const job = cluster.find(id);
-    if (job == nullptr) continue;  // damaged, which stops the next step
-    auto done = conceal_record(events, files, *job, parameters.at(job->array_first));
+  constexpr std::ptrdiff_t jobs_per_sync = 1000;
+  for (const auto batch : jobs | std::views::chunk(jobs_per_sync)) {
+    core::Result<void> done;
+    for (const core::JobId id : batch) {
+      const JobRecord* const job = cluster.find(id);  // damage stops the next step
+      if (done && job != nullptr)
+        done = conceal_record(events, files, *job, parameters.at(job->array_first));
+    }
+    if (auto synced = files.sync(); !synced) return synced;
     if (done) done = events.snapshot_if_due();
     if (!done) return done;
   }

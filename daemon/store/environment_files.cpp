@@ -60,7 +60,10 @@ core::Result<void> EnvironmentWriter::store(const std::string& path, std::string
   if (text == last_text_ && ::link(last_path_.c_str(), path.c_str()) == 0) return {};
   last_path_ = path;
   last_text_ = std::move(text);
-  return base::write_private_file(path, last_text_);
+  // A start deletes what a crash has left there.
+  const std::string partial = state_.scratch() + "/environment";
+  const auto done = base::write_private_file(partial, last_text_);
+  return done ? base::posix_storage().rename(partial, path) : done;
 }
 
 core::Result<void> EnvironmentWriter::sync() {
