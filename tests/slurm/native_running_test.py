@@ -156,7 +156,8 @@ class RunningTest(ScriptTest):
         self.assertEqual([self.finish(job, 400) for job in jobs], ["FAILED", "COMPLETED", "FAILED"],
                          "\n".join(map(self.output_of, jobs)))
         self.assertIn("time limit", self.output_of(endless))
-        self.assertEqual(len(self.replicas_of(endless)), 2)
+        self.assertEqual(len(self.replicas_of(endless)), 2,
+                         f"{self.replicas_of(endless)}\n{self.output_of(endless)}")
         self.assertIn(f"add --nexa-writable={late}", self.output_of(writer))
         for name in ("state", "saved", "words"):
             self.assertTrue((self.home / name).exists(), name)
