@@ -9,10 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
+#include <memory>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 #include "base/os/chunk_bytes.hpp"
 #include "base/os/posix_file.hpp"
@@ -41,12 +42,13 @@ Result<Digest> sha256_file(const std::string& path) {
   }
   SHA256_CTX state;
   SHA256_Init(&state);
-  std::vector<unsigned char> buffer(chunk_bytes);
+  // Not zeroed, so that a small file touches few of its pages.
+  const auto buffer = std::make_unique_for_overwrite<std::array<unsigned char, chunk_bytes>>();
   while (true) {
-    const ssize_t count = ::read(file.get(), buffer.data(), buffer.size());
+    const ssize_t count = ::read(file.get(), buffer->data(), buffer->size());
     if (count == 0) break;
     if (count > 0) {
-      SHA256_Update(&state, buffer.data(), static_cast<std::size_t>(count));
+      SHA256_Update(&state, buffer->data(), static_cast<std::size_t>(count));
     } else if (errno != EINTR) {
       return system_error("read", path, errno);
     }
