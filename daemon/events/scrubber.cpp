@@ -57,7 +57,8 @@ std::optional<core::Time> Scrubber::next_event() const {
   if (!urgent_.empty() || events_.damage().has_suspects()) return core::Time{};
   // `nexa run` keeps its nexad only for a moment.
   if (events_.is_private()) return std::nullopt;
-  return events_.damage().found.empty() ? next_step_ : std::min(next_step_, next_look_);
+  return std::min(
+      {next_step_, readers_done_, events_.damage().found.empty() ? core::never : next_look_});
 }
 
 std::optional<core::Duration> Scrubber::until_next_event() const {
@@ -77,7 +78,15 @@ std::optional<StoredPart> Scrubber::part_after(StoredPart part) const {
 
 std::vector<StoredPart> Scrubber::take_urgent_parts() {
   DamageLog& log = events_.damage();
-  for (const StoredPart part : log.take_suspects()) {
+  in_use_.merge(log.take_suspects_in_use());
+  if (!in_use_.empty()) readers_done_ = std::min(readers_done_, events_.now() + wait_for_readers);
+  std::set<StoredPart> suspects = log.take_suspects();
+  // Nobody waits for `nexa run`'s nexad.
+  if (events_.now() >= readers_done_ || events_.is_private()) {
+    suspects.merge(std::exchange(in_use_, {}));
+    readers_done_ = core::never;
+  }
+  for (const StoredPart part : suspects) {
     if (!log.found.contains(part)) urgent_.insert(part);
   }
   if (!log.found.empty() && events_.now() >= next_look_) {

@@ -24,6 +24,7 @@ class Scrubber {
   static constexpr core::Duration between_passes = core::seconds(std::int64_t{7} * 86'400);
   /// Until the next look at a damaged part, which an administrator may have restored.
   static constexpr core::Duration between_looks = core::seconds(60);
+  static constexpr core::Duration wait_for_readers = core::seconds(2);
   /// A pass rests so many times as long as it works.
   static constexpr int rest_per_work = 9;
 
@@ -59,6 +60,8 @@ class Scrubber {
   core::Time next_look_{};
   std::set<StoredPart> urgent_;
   std::set<StoredPart> unconfirmed_;
+  std::set<StoredPart> in_use_;  ///< suspects that become urgent at `readers_done_`
+  core::Time readers_done_ = core::never;
 };
 
 }  // namespace nexa::daemon

@@ -46,13 +46,23 @@ class DamageLog {
     const std::lock_guard lock(mutex_);
     suspects_.insert(part);
   }
+  /// For a job whose files a client is fetching. Their repair, which replaces a directory and
+  /// hashes all replicas, waits a moment for the client's further requests.
+  void suspect_in_use(StoredPart part) {
+    const std::lock_guard lock(mutex_);
+    in_use_.insert(part);
+  }
   [[nodiscard]] bool has_suspects() {
     const std::lock_guard lock(mutex_);
-    return !suspects_.empty();
+    return !suspects_.empty() || !in_use_.empty();
   }
   [[nodiscard]] std::set<StoredPart> take_suspects() {
     const std::lock_guard lock(mutex_);
     return std::exchange(suspects_, {});
+  }
+  [[nodiscard]] std::set<StoredPart> take_suspects_in_use() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(in_use_, {});
   }
 
   std::map<StoredPart, std::vector<core::Error>> found;
@@ -65,6 +75,7 @@ class DamageLog {
  private:
   std::mutex mutex_;
   std::set<StoredPart> suspects_;
+  std::set<StoredPart> in_use_;
 };
 
 }  // namespace nexa::daemon

@@ -99,7 +99,7 @@ bool ReplicaFiles::is_packed() const {
 }
 
 core::Error ReplicaFiles::damaged(const std::string& what) const {
-  if (damage_) damage_->suspect({StoredPart::job, key_.job});
+  if (damage_) damage_->suspect_in_use({StoredPart::job, key_.job});
   return core::make_error(
       core::ErrorCode::corrupt,
       fmt::format("the stored copy of {} of replica {} of job {} is damaged or missing", what,
