@@ -17,6 +17,8 @@ from api_lab import wait_until
 MESH = (common.SOURCES / "configs/mesh.yaml").read_text().replace("nexapod.local/mesh",
                                                                   api_lab.CLUSTER)
 QUICK_MESH = MESH.replace("agents:\n", "agents:\n  heartbeat: 1s\n  lost_after: 15s\n")
+WITHOUT_SPOT_CHECKS = ("\nvalidation:\n",
+                       "\nvalidation:\n  p_trusted: 0\n  p_trusted_newcomers: 0\n")
 OFFSITE_JOB = {**api_lab.JOB, "offsite": True}
 ORDINARY = 61004
 

@@ -20,8 +20,7 @@ class Earnings(AgentTest):
     cluster = agent_lab.QUICK_MESH.replace("dispute_window: 1h",
                                            "dispute_window: 1s\n  longest_vesting: 25s")
     # A spot check would confirm the result, whose reward would then vest at once.
-    cluster = cluster.replace("\nvalidation:\n",
-                              "\nvalidation:\n  p_trusted: 0\n  p_trusted_newcomers: 0\n")
+    cluster = cluster.replace(*agent_lab.WITHOUT_SPOT_CHECKS)
 
     def setUp(self):
         super().setUp()

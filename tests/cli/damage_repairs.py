@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 import common
-from agent_lab import OFFSITE_JOB, Agent, AgentTest
+from agent_lab import OFFSITE_JOB, WITHOUT_SPOT_CHECKS, Agent, AgentTest
 from daemon_lab import FOUR_NODES, NEXAD, DaemonTest, wait_until
 
 DOSE = "name: dose\nscript: cp /input/dose out; echo read\ninputs: [dose]\ntime_limit: 1m\n"
@@ -227,6 +227,9 @@ class Records(Damage):
 
 
 class Agents(AgentTest):
+    # After a spot check, a dispute would run nothing.
+    cluster = AgentTest.cluster.replace(*WITHOUT_SPOT_CHECKS)
+
     def test_a_dispute_with_a_damaged_input_overturns_no_agent(self):
         common.need_sandbox()
         for name in ("one", "two"):
