@@ -50,9 +50,10 @@ Result<LogSegment> read_segment_header(base::StorageFile& file, const std::strin
   const auto header = base::parse_strict_json(text, path);
   const auto after = base::number_in(*header, "after").value_or(0);
   segment.after = static_cast<std::uint64_t>(after);
-  if (const auto bytes = base::number_in(*header, "previous_bytes"))
+  if (const auto bytes = base::number_in(*header, "previous_bytes")) {
     segment.previous = {static_cast<std::uint64_t>(*bytes),
                         base::text_in(*header, "previous_sha256")};
+  }
   const bool is_sound = segment.has_checksums() ? take_line_checksum(text, 0) == LineChecksum::right
                         : *version == 3         ? after > 0
                                                 : after == 0;

@@ -166,9 +166,10 @@ Result<JobPack> JobPack::parse(std::string_view bytes, const std::string& path) 
   auto done = core::Serializer::read(bytes.substr(std::min(header.size() + 1, bytes.size())), pack);
   if (done && !std::ranges::all_of(pack.replicas, is_plain_name, &PackedReplica::name))
     done = core::make_error(core::ErrorCode::corrupt, "a packed replica has an invalid name");
-  if (done)
+  if (done) {
     return JobPack{
         .written = pack.written, .replicas = std::move(pack.replicas), .is_of_version_1 = true};
+  }
   return core::make_error(core::ErrorCode::corrupt, done.error().message, {},
                           {.file = path, .line = 0, .column = 0});
 }

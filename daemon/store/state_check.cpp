@@ -176,9 +176,10 @@ Result<void> check_keys(const StateFolder& state, const Cluster& cluster) {
     const auto key = base::read_key_file(file);
     if (key) continue;
     if (core::Error error = key.error(); error.code != core::ErrorCode::not_found) {
-      if (error.code != core::ErrorCode::io)
+      if (error.code != core::ErrorCode::io) {
         error.hint =
             "restore it from a backup, or move it away and run 'nexad --replace-lost-keys'";
+      }
       return error;
     }
     missing.push_back(file.substr(keys.size() + 1));

@@ -23,6 +23,17 @@ nlohmann::ordered_json details_of_replica(const CheckRecord& check, const CheckF
   return json && json->is_object() ? std::move(*json) : nlohmann::ordered_json();
 }
 
+void add_unverified_files(JobEvidence& evidence, const nlohmann::ordered_json& details) {
+  for (const char* const list : {"masked", "not_compared"}) {
+    const auto count = base::number_in(details, (list + std::string("_count")).c_str()).value_or(0);
+    if (count != 0) {
+      evidence.unverified.push_back(
+          {".", std::to_string(count) + (list[0] == 'm' ? " files with masked fields"
+                                                        : " files that were not compared")});
+    }
+  }
+}
+
 }  // namespace
 
 nlohmann::ordered_json details_of(const CheckRecord& check, const CheckFiles& files) {
@@ -93,14 +104,7 @@ core::Result<CheckAttestation> attestation_of(const CheckRecord& check, const Cl
         "the statements about job " + check.job.slurm_name() + " have been deleted",
         "'checks.keep' in the cluster file says how long they are stored");
   }
-  for (const char* const list : {"masked", "not_compared"}) {
-    const auto count = base::number_in(details, (list + std::string("_count")).c_str()).value_or(0);
-    if (count != 0) {
-      evidence.unverified.push_back(
-          {".", std::to_string(count) + (list[0] == 'm' ? " files with masked fields"
-                                                        : " files that were not compared")});
-    }
-  }
+  add_unverified_files(evidence, details);
   evidence.assurance = {.level = core::AssuranceLevel::compared,
                         .compared_with = 1,
                         .partial = !evidence.unverified.empty()};

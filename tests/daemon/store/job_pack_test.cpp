@@ -79,9 +79,10 @@ TEST_F(Packs, TakeALaterReplicaAndKeepTheEarlierOnes) {
   EXPECT_TRUE(fs::exists(directory(1) + "/stdout"));
   add_replica(3);
   pack();
-  for (const std::uint32_t replica : {1U, 2U, 3U})
+  for (const std::uint32_t replica : {1U, 2U, 3U}) {
     EXPECT_EQ(files(replica).read("outputs/run me\n", 100).value(),
               "result " + std::to_string(replica));
+  }
 }
 
 TEST_F(Packs, LoseOnlyWhatIsPurged) {

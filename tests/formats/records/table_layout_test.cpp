@@ -56,16 +56,19 @@ TEST(TableLayout, AHeaderIsNoTitle) {
 }
 
 TEST(TableLayout, TotalsAreRefusedWithTheirLine) {
-  for (const char* row : {"Total,4,", "TOTAL:,4,all", "Grand total,,", "sum,4,", "Mean,2,", ",4,"})
+  for (const char* row :
+       {"Total,4,", "TOTAL:,4,all", "Grand total,,", "sum,4,", "Mean,2,", ",4,"}) {
     expect_both("id,dose,kind\na,1,x\nb,3,y\n" + std::string(row) + "\nc,5,z\n",
                 "4: the row seems to hold totals");
+  }
   expect_both("seed\n1\n2\nTotal\n", "4: the row seems to hold totals");
 }
 
 TEST(TableLayout, UnitsAreRefusedWithTheirLine) {
-  for (const char* row : {",mg,", ",[nmol],", "text,mg/L,-", ",-,", "-,(s),-"})
+  for (const char* row : {",mg,", ",[nmol],", "text,mg/L,-", ",-,", "-,(s),-"}) {
     expect_both("id,dose,kind\n" + std::string(row) + "\na,1,x\n",
                 "2: the row seems to hold units");
+  }
 }
 
 TEST(TableLayout, ValuesThatResembleLabelsAreData) {
