@@ -60,7 +60,12 @@ class Pipes(ScriptTest):
                  f"if {count} | grep -q 5; then echo found; else echo missed; fi": "found",
                  "echo 999999 | xargs seq | head -1": "1",
                  "python3 -c 'print(7); exit(3)' | head -1 || echo failed": "7 failed",
-                 "{ seq 999999; false; } | head -1 || echo failed": "1 failed"}
+                 "{ seq 999999; false; } | head -1 || echo failed": "1 failed",
+                 f"f() {{ echo h; {count}; echo on > w; }}; if f | grep -q 5; then cat w; fi": "on",
+                 f"for i in 1 2 3; do {count}; echo $i > w; done | head -1; cat w": "0 3",
+                 f"{{ {count}; python3 -c 'exit(3)'; }} | head -1 || echo failed": "0 failed",
+                 "python3 -uc 'import time; print(8); time.sleep(2.5)\nwhile 1: print()' | head -1":
+                 "8"}
         out = self.result("exec > out\n" + "\n".join(lines)) / "out"
         self.assertEqual(out.read_text().split(), " ".join(lines.values()).split())
 
@@ -68,7 +73,12 @@ class Pipes(ScriptTest):
         lines = {"seq 300000 | cat | tail -1": "300000", "x=$(seq 50000); echo ${#x}": "288893",
                  "{ (sleep 0.2; echo late) & echo early; } | sort | paste -sd,": "early,late",
                  "seq 20000 | { sleep 0.2; wc -l; }": "20000",
-                 "echo ready > log; tail -f log | grep -m1 ready": "ready"}
+                 "echo ready > log; tail -f log | grep -m1 ready": "ready",
+                 "f() { timeout 50 tail -f log; :; }; f | grep -m1 ready": "ready",
+                 "for i in 1 2; do /bin/echo $i; echo x; done | paste -sd,": "1,x,2,x",
+                 "{ sh -c 'echo 1; echo 2 >&2; echo 3'; :; } 2>&1 | paste -sd,": "1,2,3",
+                 "{ for i in $(seq 99); do /bin/echo; done; touch all; } |"
+                 "{ until [ -e all ]; do sleep 0.1; done; wc -l; }": "99"}
         out = self.result("exec > out\n" + "\n".join(lines)) / "out"
         self.assertEqual(out.read_text().split(), list(lines.values()))
 

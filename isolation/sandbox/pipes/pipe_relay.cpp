@@ -2,19 +2,51 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <climits>
+#include <cstdio>
+#include <cstring>
 
 namespace nexa::pipes {
 namespace {
 
 constexpr int signal_status = 128;
-/// After the reader has left, the next write is the proof that the writer had more to say. But
-/// `tail -f` waits for the pipe to break.
-constexpr int wait_for_next_write_ms = 2000;
+
+/// Zero-terminated, and empty after an error.
+template <size_t Size>
+void read_task_file(pid_t process, const char* name, char (&text)[Size]) {  // NOLINT: no runtime
+  static_cast<void>(std::snprintf(text, Size, "/proc/%d/task/%d/%s", process, process, name));
+  const int file = ::open(text, O_RDONLY);
+  const ssize_t count = ::read(file, text, Size - 1);
+  text[count < 0 ? 0 : count] = '\0';
+  ::close(file);
+}
+
+/// After the reader has left, only the next write proves that the writer had more to say. But
+/// `tail -f` writes nothing, and waits for the pipe to break.
+bool runs_tail(pid_t process) {  // NOLINT(misc-no-recursion)
+  char text[512];                // NOLINT(modernize-avoid-c-arrays): no C++ runtime
+  read_task_file(process, "comm", text);
+  if (std::strcmp(text, "tail\n") == 0) return true;
+  read_task_file(process, "children", text);
+  pid_t child = 0;
+  for (const char* at = text; *at != '\0'; ++at) {
+    if (*at == ' ' && runs_tail(child)) return true;
+    child = *at == ' ' ? 0 : child * 10 + (*at - '0');
+  }
+  return false;
+}
+
+/// A subshell or a script passes the signal on as its exit status.
+bool is_sigpipe(int status) {
+  return WIFSIGNALED(status) ? WTERMSIG(status) == SIGPIPE
+                             : WIFEXITED(status) && WEXITSTATUS(status) == signal_status + SIGPIPE;
+}
 
 /// A sender that has ended was a short command such as `kill`.
 bool is_of_script(pid_t sender) {
@@ -23,15 +55,36 @@ bool is_of_script(pid_t sender) {
          (sender == ::getppid() || group < 0 || group == ::getpgrp());
 }
 
+ssize_t pending_bytes() {
+  int count = 0;
+  ::ioctl(STDIN_FILENO, FIONREAD, &count);
+  return count;
+}
+
+/// Does not block. Each `splice` takes a whole page of the reader's pipe, so small pieces are
+/// copied.
+ssize_t transfer() {
+  constexpr size_t most_bytes = size_t{1} << 20;
+  pollfd output{STDOUT_FILENO, POLLOUT, 0};
+  const auto pending = static_cast<size_t>(pending_bytes());
+  if (pending >= PIPE_BUF || ::poll(&output, 1, 0) != 1)
+    return ::splice(STDIN_FILENO, nullptr, STDOUT_FILENO, nullptr, most_bytes, SPLICE_F_NONBLOCK);
+  char piece[PIPE_BUF];  // NOLINT(modernize-avoid-c-arrays): no C++ runtime
+  const ssize_t count = ::read(STDIN_FILENO, piece, pending);  // whole writes
+  return count <= 0 ? count : ::write(STDOUT_FILENO, piece, static_cast<size_t>(count));
+}
+
 class Relay {
  public:
   enum class State : unsigned char {
     open,
     unread,     ///< the reader has left
     refused,    ///< closed, since the writer then had more
-    abandoned,  ///< closed, since it then had nothing
+    abandoned,  ///< closed for `tail`
     finished,   ///< at the end of the output
   };
+
+  explicit Relay(pid_t writer) : writer_(writer) {}
 
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] bool is_open() const { return state_ <= State::unread; }
@@ -42,8 +95,11 @@ class Relay {
     pollfd polled[]{{is_open() && !is_full_ ? STDIN_FILENO : -1, POLLIN, 0},
                     {state_ == State::open ? STDOUT_FILENO : -1, is_full_ ? writable : none, 0},
                     {other, POLLIN, 0}};
-    const int patience = state_ == State::unread ? wait_for_next_write_ms : -1;
-    if (::poll(polled, 3, may_wait ? patience : 0) == 0 && may_wait) close(State::abandoned);
+    constexpr int between_looks_ms = 100;
+    const int patience = state_ == State::unread ? between_looks_ms : -1;
+    if (::poll(polled, 3, may_wait ? patience : 0) == 0 && state_ == State::unread &&
+        runs_tail(writer_))
+      close(State::abandoned);
     const auto& [input, output, signal] = polled;
     if ((input.revents & POLLIN) != 0 || (is_full_ && output.revents != 0)) {
       move_bytes();
@@ -55,16 +111,22 @@ class Relay {
     return signal.revents != 0;
   }
 
+  /// Passes on what has been written, so that the next command's output follows it.
+  void drain() {
+    const ssize_t end = moved_ + (is_open() ? pending_bytes() : 0);
+    while (is_open() && moved_ < end) advance(-1);
+    if (is_open()) advance(-1, false);
+  }
+
  private:
   static constexpr short writable = POLLOUT;
   static constexpr short none = 0;
 
   void move_bytes() {
-    constexpr size_t most_bytes = size_t{1} << 20;
-    const bool is_moved =
-        ::splice(STDIN_FILENO, nullptr, STDOUT_FILENO, nullptr, most_bytes, SPLICE_F_NONBLOCK) >= 0;
-    is_full_ = !is_moved && errno == EAGAIN;
-    if (is_moved || is_full_) return;
+    const ssize_t count = transfer();
+    moved_ += count > 0 ? count : 0;
+    is_full_ = count < 0 && errno == EAGAIN;
+    if (count >= 0 || is_full_) return;
     if (errno != EPIPE) ::_exit(1);
     close(State::refused);
   }
@@ -75,7 +137,9 @@ class Relay {
     state_ = state;
   }
 
+  pid_t writer_;
   State state_ = State::open;
+  ssize_t moved_ = 0;
   bool is_full_ = false;  ///< the reader's pipe
 };
 
@@ -95,21 +159,16 @@ int relay_while_running(Relay& relay, pid_t writer, const sigset_t& signals) {
 
 }  // namespace
 
-bool is_sigpipe(int status) {
-  return WIFSIGNALED(status) ? WTERMSIG(status) == SIGPIPE
-                             : WIFEXITED(status) && WEXITSTATUS(status) == signal_status + SIGPIPE;
-}
-
 void relay_until_end(pid_t writer, const sigset_t& signals, const bool& has_children) {
-  Relay relay;
+  Relay relay(writer);
   const int status = relay_while_running(relay, writer, signals);
   const bool was_refused = relay.state() == Relay::State::refused;
   const bool is_excused = is_sigpipe(status)
                               ? was_refused || relay.state() == Relay::State::abandoned
                               : was_refused && !has_children && WIFEXITED(status);
   const int code = WIFSIGNALED(status) ? signal_status + WTERMSIG(status) : WEXITSTATUS(status);
-  // The shell must wait neither for a slow reader nor for what the writer left in the background.
-  if (relay.is_open()) relay.advance(-1, false);
+  relay.drain();
+  // The shell must not wait for what the writer has left in the background.
   if (relay.is_open() && ::fork() <= 0) {
     while (relay.is_open()) relay.advance(-1);
   }

@@ -6,9 +6,6 @@
 
 namespace nexa::pipes {
 
-/// For a status of `wait`. A subshell or a script passes the signal on as its exit status.
-bool is_sigpipe(int status);
-
 /// Moves the writer's output from standard input to standard output, and passes the script's
 /// `signals` on, which must be blocked. Exits with the writer's status, or with 0 if the reader has
 /// refused its output. Of a writer that `has_children`, any may have failed for another reason, so

@@ -7,6 +7,7 @@
 // The status alone is no proof: in `bash pipeline.sh | sort`, the script may have aborted on a pipe
 // of its own. And a program that ignores the signal, such as Python, ends as after any other error.
 // So each writer gets a parent, which relays its output and sees whether the reader refuses it.
+// So does each program in a writer such as `{ cat a; work; }`, since `set -e` must skip no work.
 //
 // The library has no C++ runtime and no versioned symbols, so that any C library can load it.
 
@@ -14,8 +15,8 @@
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -24,9 +25,11 @@
 
 namespace {
 
-int new_pipe = -1;  ///< the write end that the next child may make its output
-int own_pipe = -1;  ///< the same in that child
-/// How many more children of a writer may lose their reader. The limit ends an endless loop.
+int new_pipe = -1;       ///< the write end that the next child may make its output
+int own_pipe = -1;       ///< the same in that child
+ino_t relayed_pipe = 0;  ///< the output that this writer was given
+/// How many more commands of a writer are excused after its output has broken. The limit ends an
+/// endless loop.
 int excuses = 0;
 /// Shared with the writer's parent: the writer is a subshell that has run a command.
 bool* has_children = nullptr;
@@ -36,16 +39,22 @@ Function* replaced(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
-// Looked up at the start, because a shell waits in a signal handler.
 auto* const real_pipe = replaced<int(int*)>("pipe");
 auto* const real_fork = replaced<pid_t()>("fork");
 auto* const real_dup2 = replaced<int(int, int)>("dup2");
+auto* const real_execve = replaced<int(const char*, char* const*, char* const*)>("execve");
 
-/// Whether a child has ended because nobody reads this process's output.
-bool has_lost_its_reader(int status) {
+/// Zero for another kind of file.
+ino_t pipe_at(int descriptor) {
+  struct stat status {};
+  // By number, because `fstat` is no symbol of glibc before 2.33.
+  const bool is_open = ::syscall(SYS_fstat, descriptor, &status) == 0;
+  return is_open && S_ISFIFO(status.st_mode) ? status.st_ino : 0;
+}
+
+bool is_output_broken() {
   pollfd output{STDOUT_FILENO, 0, 0};
-  return nexa::pipes::is_sigpipe(status) && ::poll(&output, 1, 0) == 1 &&
-         (output.revents & POLLERR) != 0;
+  return ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0;
 }
 
 /// Any other end of a pipe would keep a SIGPIPE or an end of file from its process.
@@ -67,6 +76,9 @@ void become_supervised_writer() {
   sigset_t before;
   ::sigfillset(&all);
   ::sigprocmask(SIG_BLOCK, &all, &before);  // NOLINT(concurrency-mt-unsafe): one thread
+  const struct sigaction by_default {};     // an ignored SIGCHLD would lose the status
+  struct sigaction on_child {};
+  ::sigaction(SIGCHLD, &by_default, &on_child);
   const pid_t writer = real_fork();
   if (writer > 0) {
     real_dup2(ends[0], STDIN_FILENO);
@@ -75,22 +87,16 @@ void become_supervised_writer() {
   }
   if (writer == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
+    // After `2>&1`, both streams must take one way to keep their order.
+    if (pipe_at(STDERR_FILENO) == pipe_at(STDOUT_FILENO)) real_dup2(ends[1], STDERR_FILENO);
     real_dup2(ends[1], STDOUT_FILENO);
+    relayed_pipe = pipe_at(STDOUT_FILENO);
     excuses = 1000;
   }
   ::close(ends[0]);
   ::close(ends[1]);
+  ::sigaction(SIGCHLD, &on_child, nullptr);
   ::sigprocmask(SIG_SETMASK, &before, nullptr);  // NOLINT(concurrency-mt-unsafe)
-}
-
-/// In `{ cat a; work; } | head`, `set -e` must not skip the work, since the pipe will succeed.
-pid_t wait_for_child(pid_t wanted, int* status, int options, rusage* usage) {
-  const pid_t child = ::wait4(wanted, status, options, usage);
-  if (child > 0 && status != nullptr && excuses > 0 && has_lost_its_reader(*status)) {
-    --excuses;
-    *status = 0;
-  }
-  return child;
 }
 
 }  // namespace
@@ -115,6 +121,7 @@ NEXA_REPLACE(int, close, (int descriptor)) {
 NEXA_REPLACE(pid_t, fork, ()) {
   // A command substitution has a pipe of its own.
   if (has_children != nullptr && new_pipe < 0) *has_children = true;
+  if (excuses > 0 && is_output_broken()) --excuses;
   const pid_t child = real_fork();
   if (child == 0) own_pipe = new_pipe;
   if (child >= 0) new_pipe = -1;
@@ -129,10 +136,8 @@ NEXA_REPLACE(int, dup2, (int from, int to)) {
   return status;
 }
 
-NEXA_REPLACE(pid_t, waitpid, (pid_t wanted, int* status, int options)) {
-  return wait_for_child(wanted, status, options, nullptr);
-}
-
-NEXA_REPLACE(pid_t, wait3, (int* status, int options, rusage* usage)) {
-  return wait_for_child(-1, status, options, usage);
+NEXA_REPLACE(int, execve, (const char* path, char* const* words, char* const* variables)) {
+  if (excuses > 0 && *has_children && pipe_at(STDOUT_FILENO) == relayed_pipe)
+    become_supervised_writer();
+  return real_execve(path, words, variables);
 }
