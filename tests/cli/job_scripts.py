@@ -69,6 +69,16 @@ class Pipes(ScriptTest):
         out = self.result("exec > out\n" + "\n".join(lines)) / "out"
         self.assertEqual(out.read_text().split(), " ".join(lines.values()).split())
 
+    def test_an_early_reader_hides_no_failure_of_a_writer_with_little_more_to_say(self):
+        for line in ("python3 -c 'import json; json.loads(\"{\")' 2>&1 | head -1",
+                     "seq 9999 > n; cat lost n | head -1",
+                     "sh -c 'echo 1; sleep 0.3; echo 2; echo 3; exit 3' | head -1"):
+            with self.subTest(line):
+                self.failure(f"{line}\necho 1 > out")
+        script = "while :; do python3 -Sc 'print(5)'; sleep 0.1; done | head -1 > out\n" \
+                 "seq 9999 | tee all | head -1 >> out; wc -l < all >> out"
+        self.assertEqual((self.result(script) / "out").read_text().split(), ["5", "1", "9999"])
+
     def test_a_pipe_carries_what_it_would_in_any_shell(self):
         lines = {"seq 300000 | cat | tail -1": "300000", "x=$(seq 50000); echo ${#x}": "288893",
                  "{ (sleep 0.2; echo late) & echo early; } | sort | paste -sd,": "early,late",

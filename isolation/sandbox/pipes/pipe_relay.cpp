@@ -11,11 +11,15 @@
 #include <climits>
 #include <cstdio>
 #include <cstring>
+#include <ctime>
 
 namespace nexa::pipes {
 namespace {
 
 constexpr int signal_status = 128;
+/// So much more is taken and discarded after the reader has left, within `patience_ms`. A writer
+/// that needs no more ends with its own status, so that `2>&1 | head` hides no error.
+constexpr ssize_t most_discarded_bytes = ssize_t{1} << 20;
 
 /// Zero-terminated, and empty after an error.
 template <size_t Size>
@@ -79,12 +83,13 @@ class Relay {
   enum class State : unsigned char {
     open,
     unread,     ///< the reader has left
-    refused,    ///< closed, since the writer then had more
+    refused,    ///< closed, since the writer then had too much more
     abandoned,  ///< closed for `tail`
     finished,   ///< at the end of the output
   };
 
-  explicit Relay(pid_t writer) : writer_(writer) {}
+  Relay(pid_t writer, bool is_patient)
+      : writer_(writer), may_discard_(is_patient ? most_discarded_bytes : 0) {}
 
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] bool is_open() const { return state_ <= State::unread; }
@@ -114,7 +119,7 @@ class Relay {
   /// Passes on what has been written, so that the next command's output follows it.
   void drain() {
     const ssize_t end = moved_ + (is_open() ? pending_bytes() : 0);
-    while (is_open() && moved_ < end) advance(-1);
+    while (state_ == State::open && moved_ < end) advance(-1);
     if (is_open()) advance(-1, false);
   }
 
@@ -123,12 +128,24 @@ class Relay {
   static constexpr short none = 0;
 
   void move_bytes() {
+    if (state_ == State::unread) {
+      char piece[16 * PIPE_BUF];  // NOLINT(modernize-avoid-c-arrays): no C++ runtime
+      return discard(::read(STDIN_FILENO, piece, sizeof piece));
+    }
     const ssize_t count = transfer();
     moved_ += count > 0 ? count : 0;
     is_full_ = count < 0 && errno == EAGAIN;
     if (count >= 0 || is_full_) return;
     if (errno != EPIPE) ::_exit(1);
-    close(State::refused);
+    state_ = State::unread;
+    // A small piece has been read already.
+    if (pending_bytes() == 0) discard(1);
+  }
+
+  void discard(ssize_t count) {
+    if (first_discard_ms_ == 0) first_discard_ms_ = now_ms();
+    may_discard_ -= count;
+    if (may_discard_ < 0 || now_ms() - first_discard_ms_ > patience_ms) close(State::refused);
   }
 
   void close(State state) {
@@ -138,6 +155,8 @@ class Relay {
   }
 
   pid_t writer_;
+  ssize_t may_discard_;
+  long first_discard_ms_ = 0;
   State state_ = State::open;
   ssize_t moved_ = 0;
   bool is_full_ = false;  ///< the reader's pipe
@@ -159,8 +178,15 @@ int relay_while_running(Relay& relay, pid_t writer, const sigset_t& signals) {
 
 }  // namespace
 
-void relay_until_end(pid_t writer, const sigset_t& signals, const bool& has_children) {
-  Relay relay(writer);
+long now_ms() {
+  timespec now{};
+  ::clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
+}
+
+void relay_until_end(pid_t writer, const sigset_t& signals, const bool& has_children,
+                     bool is_patient) {
+  Relay relay(writer, is_patient);
   const int status = relay_while_running(relay, writer, signals);
   const bool was_refused = relay.state() == Relay::State::refused;
   const bool is_excused = is_sigpipe(status)
@@ -172,7 +198,7 @@ void relay_until_end(pid_t writer, const sigset_t& signals, const bool& has_chil
   if (relay.is_open() && ::fork() <= 0) {
     while (relay.is_open()) relay.advance(-1);
   }
-  ::_exit(is_excused ? 0 : code);
+  ::_exit(!is_excused ? code : is_patient ? 0 : signal_status + SIGPIPE);
 }
 
 }  // namespace nexa::pipes

@@ -28,9 +28,9 @@ namespace {
 int new_pipe = -1;       ///< the write end that the next child may make its output
 int own_pipe = -1;       ///< the same in that child
 ino_t relayed_pipe = 0;  ///< the output that this writer was given
-/// How many more commands of a writer are excused after its output has broken. The limit ends an
-/// endless loop.
-int excuses = 0;
+/// When a writer has found its output broken, and how many commands it has started since.
+long broken_at_ms = 0;
+int commands_since_break = 0;
 /// Shared with the writer's parent: the writer is a subshell that has run a command.
 bool* has_children = nullptr;
 
@@ -57,6 +57,13 @@ bool is_output_broken() {
   return ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0;
 }
 
+/// Only SIGPIPE ends `while :; do date; done | head`.
+bool is_in_endless_loop() {
+  constexpr int most_commands = 10;
+  return commands_since_break > most_commands &&
+         nexa::pipes::now_ms() - broken_at_ms > nexa::pipes::patience_ms;
+}
+
 /// Any other end of a pipe would keep a SIGPIPE or an end of file from its process.
 void close_all_but_input_and_output() {
   if (::syscall(SYS_close_range, STDERR_FILENO, ~0U, 0) == 0) return;
@@ -66,7 +73,7 @@ void close_all_but_input_and_output() {
 }
 
 /// Returns in the writer. Without a further process, plain `pipefail` applies.
-void become_supervised_writer() {
+void become_supervised_writer(bool is_patient) {
   void* const shared =
       ::mmap(nullptr, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   int ends[2];  // NOLINT(modernize-avoid-c-arrays): no C++ runtime
@@ -83,7 +90,7 @@ void become_supervised_writer() {
   if (writer > 0) {
     real_dup2(ends[0], STDIN_FILENO);
     close_all_but_input_and_output();
-    nexa::pipes::relay_until_end(writer, all, *has_children);
+    nexa::pipes::relay_until_end(writer, all, *has_children, is_patient);
   }
   if (writer == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
@@ -91,7 +98,7 @@ void become_supervised_writer() {
     if (pipe_at(STDERR_FILENO) == pipe_at(STDOUT_FILENO)) real_dup2(ends[1], STDERR_FILENO);
     real_dup2(ends[1], STDOUT_FILENO);
     relayed_pipe = pipe_at(STDOUT_FILENO);
-    excuses = 1000;
+    commands_since_break = 0;
   }
   ::close(ends[0]);
   ::close(ends[1]);
@@ -121,7 +128,8 @@ NEXA_REPLACE(int, close, (int descriptor)) {
 NEXA_REPLACE(pid_t, fork, ()) {
   // A command substitution has a pipe of its own.
   if (has_children != nullptr && new_pipe < 0) *has_children = true;
-  if (excuses > 0 && is_output_broken()) --excuses;
+  if (relayed_pipe != 0 && is_output_broken() && commands_since_break++ == 0)
+    broken_at_ms = nexa::pipes::now_ms();
   const pid_t child = real_fork();
   if (child == 0) own_pipe = new_pipe;
   if (child >= 0) new_pipe = -1;
@@ -131,13 +139,13 @@ NEXA_REPLACE(pid_t, fork, ()) {
 NEXA_REPLACE(int, dup2, (int from, int to)) {
   const int status = real_dup2(from, to);
   if (status != STDOUT_FILENO) return status;
-  if (from == own_pipe) become_supervised_writer();
+  if (from == own_pipe) become_supervised_writer(true);
   own_pipe = -1;
   return status;
 }
 
 NEXA_REPLACE(int, execve, (const char* path, char* const* words, char* const* variables)) {
-  if (excuses > 0 && *has_children && pipe_at(STDOUT_FILENO) == relayed_pipe)
-    become_supervised_writer();
+  if (relayed_pipe != 0 && *has_children && pipe_at(STDOUT_FILENO) == relayed_pipe)
+    become_supervised_writer(!is_in_endless_loop());
   return real_execve(path, words, variables);
 }
