@@ -12,6 +12,7 @@
 #include "daemon/api/calls.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/store/environment_files.hpp"
+#include "daemon/tasks/changed_rules.hpp"
 #include "journal/ledger_statement.hpp"
 #include "ledger/accounts/statement.hpp"
 #include "ledger/contracts/money_id.hpp"
@@ -278,10 +279,13 @@ void call_dispute_open(Call&& call) {
   const JobRecord* job = decided_job_of(call);
   if (job == nullptr) return;
   const core::JobId id = job->id;
-  if (const auto values = read_environment(call.events.state(), *job); !values) {
+  const auto values = read_environment(call.events.state(), *job);
+  if (const auto can_run =
+          values ? check_rules_unchanged(call.events.cluster(), *job) : values.error();
+      !can_run) {
     return refuse(call, core::ErrorCode::conflict,
-                  "the job cannot run again, because " + values.error().message,
-                  values.error().hint);
+                  "the job cannot run again, because " + can_run.error().message,
+                  can_run.error().hint);
   }
   if (!tell(call, DisputeOpened{.job = id, .by = call.caller.user})) return;
   const formats::CreditSource& credits = call.events.cluster().setup().credits;

@@ -1,5 +1,7 @@
 #include "daemon/events/earlier_secrets.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <map>
 #include <ranges>
@@ -80,6 +82,10 @@ core::Result<void> conceal_records(EventSink& events) {
     if (!std::ranges::includes(names, job.description.environment | std::views::keys))
       jobs.push_back(job.id);
   });
+  // Its rows quote the failures, and nexad rebuilds it.
+  for (const char* const suffix : {"", "-wal", "-shm"}) {
+    if (!jobs.empty()) ::unlink((events.state().lists() + suffix).c_str());
+  }
   EnvironmentWriter files(events.state());
   constexpr std::ptrdiff_t jobs_per_sync = 1000;
   for (const auto batch : jobs | std::views::chunk(jobs_per_sync)) {

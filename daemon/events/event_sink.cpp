@@ -76,6 +76,10 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
   return {};
 }
 
+bool EventSink::is_upgrading() const {
+  return ::access(state_.upgrade_mark().c_str(), F_OK) == 0;
+}
+
 void EventSink::start_watching() {
   // The user of `nexa run` would rather see a job fail than wait.
   if (!options_.measure_disk && !is_private())
@@ -90,6 +94,7 @@ Result<void> EventSink::record_restart(const std::string& version) {
   const core::Time latest = std::max(next_time(), options_.clock->wall().date);
   Restarted fact{.version = version,
                  .epoch = static_cast<std::uint64_t>(latest.time_since_epoch().count())};
+  fact.upgrades = is_upgrading();
   if (was_restored_) {
     fact.skipped_jobs = job_ids_to_skip(*cluster_, latest, mark_->last_job());
     fact.suspends = true;
@@ -104,7 +109,7 @@ Result<void> EventSink::record_restart(const std::string& version) {
 }
 
 Result<void> EventSink::end_recovery() {
-  if (::access(state_.upgrade_mark().c_str(), F_OK) == 0) {
+  if (is_upgrading()) {
     auto done = conceal_earlier_secrets(*this);
     if (done) store_->drop_replaced_records();
     if (done) done = snapshot_now();

@@ -127,6 +127,7 @@ class EventSink {
   void start_watching();
   void note(const ClusterFact& fact);
   void note(const ClusterEffect& effect);
+  [[nodiscard]] bool is_upgrading() const;
   core::Result<void> compact(bool with_snapshot, bool in_background);
   core::Result<void> step_after_compaction();
   void delete_what_is_purged();

@@ -139,6 +139,7 @@ void fields(JsonRecord& json, Restarted& fact) {
     json.field("skipped_jobs", fact.skipped_jobs);
   }
   if (json.has("suspends", fact.suspends)) json.field("suspends", fact.suspends);
+  if (json.has("upgrades", fact.upgrades)) json.field("upgrades", fact.upgrades);
 }
 
 void fields(JsonRecord& json, RestoreConfirmed& fact) {

@@ -17,6 +17,7 @@
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/state/owed_repeats.hpp"
 #include "daemon/store/environment_files.hpp"
+#include "daemon/tasks/changed_rules.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -215,7 +216,7 @@ bool Screener::repeat_owed_job(const NodeRecord& node) {
   };
   if (job == nullptr || !fits_node(job->description, node, cluster.tiers()) ||
       !std::ranges::all_of(job->description.inputs, is_stored) ||
-      !read_environment(events_.state(), *job))
+      !read_environment(events_.state(), *job) || !check_rules_unchanged(cluster, *job))
     return false;
   formats::NamedControl control{
       .file = {}, .job = job->description, .answer = accepted_digest(*job)};

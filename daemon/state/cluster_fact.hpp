@@ -65,6 +65,7 @@ struct Restarted {
   /// Of all tokens and agents, since the lost events may have revoked some. False up to release
   /// 0.4.
   bool suspends = false;
+  bool upgrades = false;  ///< from a release up to 0.4.0
 };
 
 /// An administrator has reviewed the suspended tokens and agents, which now work again.

@@ -25,6 +25,7 @@ core::Time late_from(const JobRecord& job, const ReplicaRecord& replica) {
 core::Result<void> Cluster::on(const Restarted& fact, core::Time now) {
   if (fact.epoch == 0) return {};
   epoch_ = fact.epoch;
+  if (fact.upgrades && outages_.upgraded == core::Time{}) outages_.upgraded = now;
   const bool is_restored = fact.skipped_jobs > 0;
   if (is_restored) {
     job_ids_.skip(fact.skipped_jobs);

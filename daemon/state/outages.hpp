@@ -29,6 +29,7 @@ struct Outages {
   core::Time last_end{};  ///< of a shortage or a stall; zero: there was none
   /// During a shortage: when the next running replica is about to pass its `delay_bound`.
   core::Time next_late = core::never;
+  core::Time upgraded{};  ///< from a release up to 0.4.0; zero: never
 
   [[nodiscard]] bool is_paused() const { return shortage != Shortage::none; }
   /// The latest time at which nexad could take no result.

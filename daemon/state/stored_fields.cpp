@@ -168,7 +168,7 @@ NEXA_STORED(daemon::BillingState, since, until, booked, accounts);
 NEXA_STORED(daemon::Calendar::Period, since, offset);
 NEXA_STORED(daemon::Calendar::Gap, before, length);
 NEXA_STORED(daemon::Calendar, periods_, gaps_, confirmed_offset_, doubted_since_, corrections_);
-NEXA_STORED(daemon::Outages, shortage, shortage_since, last_end, next_late);
+NEXA_STORED(daemon::Outages, shortage, shortage_since, last_end, next_late, upgraded);
 NEXA_STORED(daemon::AnsweredCalls::Record, key, request, time, answer);
 NEXA_STORED(daemon::AnsweredCalls::OfUser, calls, bytes);
 NEXA_STORED(daemon::AnsweredCalls, users_);

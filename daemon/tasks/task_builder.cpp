@@ -6,6 +6,7 @@
 #include "base/tree/output_tree.hpp"
 #include "daemon/state/job_plan.hpp"
 #include "daemon/store/environment_files.hpp"
+#include "daemon/tasks/changed_rules.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/job_source.hpp"
 #include "formats/job/task_names.hpp"
@@ -165,6 +166,9 @@ protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
   } else {
     task.unavailable = environment.error().message;
   }
+  if (const auto same = check_rules_unchanged(events_.cluster(), job);
+      !same && replica.started >= events_.cluster().outages().upgraded)
+    task.unavailable = same.error().message + "; submit it again";
   if (!lost_input.empty()) {
     task.unavailable = "nexad's copy of the input '" + lost_input +
                        "' is damaged or missing; submit the job again";

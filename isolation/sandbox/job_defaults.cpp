@@ -44,12 +44,15 @@ std::vector<std::pair<std::string, std::string>> default_job_environment() {
           {"OMPI_MCA_mpi_yield_when_idle", "true"}};
 }
 
+bool has_pipe(const std::string& script) {
+  static const RE2 single_bar(R"([^|]\|[^|])", RE2::Latin1);
+  return RE2::PartialMatch(script, single_bar);
+}
+
 std::vector<std::string> script_command(const std::string& script, const std::string& path,
                                         const std::string& library) {
   if (script.starts_with("#!")) return {path};
-  static const RE2 single_bar(R"([^|]\|[^|])", RE2::Latin1);
-  return {"/bin/sh", "-c",    shell_launcher,
-          path,      library, RE2::PartialMatch(script, single_bar) ? "pipes" : ""};
+  return {"/bin/sh", "-c", shell_launcher, path, library, has_pipe(script) ? "pipes" : ""};
 }
 
 }  // namespace nexa::isolation

@@ -15,6 +15,9 @@ std::vector<std::pair<std::string, std::string>> default_job_environment();
 extern const std::string_view pipe_library;
 inline constexpr const char* pipe_library_path = "/dev/.nexapod-pipes.so";
 
+/// Whether it has a single `|` anywhere.
+bool has_pipe(const std::string& script);
+
 /// The command that runs the text `script`, given the paths at which the job has it and the
 /// library.
 std::vector<std::string> script_command(const std::string& script,

@@ -126,6 +126,14 @@ class Release040Secrets(earlier.Served, DaemonTest):
             if output == "rebuilt":
                 shutil.copytree(self.folder / "segments", self.state / "log", dirs_exist_ok=True)
 
+    def test_a_result_of_the_earlier_rules_for_pipes_is_not_judged_by_the_new_ones(self):
+        for _ in ("from the snapshot", "rebuilt"):
+            self.serve()
+            self.fails(1, "dispute", "open", self.jobs["accepted"], says="the rules for pipes")
+            self.assertNotIn("lists.db", " ".join(self.holders("state")))
+            self.stop_daemon()
+            (self.state / "snapshot").unlink()
+
     def test_an_upgrade_that_has_failed_goes_on_at_the_next_start(self):
         first = min(self.state.glob("log/*"))
         obstacle = first.with_name(first.name + ".new")
