@@ -45,6 +45,11 @@ Result<std::unique_ptr<Daemon>> Daemon::open(const ClusterOptions& options, base
     std::error_code ignored;
     std::filesystem::remove_all(left, ignored);
   }
+  for (const std::string& left : entries_of_directory(state->environments())) {
+    std::error_code ignored;
+    if (left.starts_with(state->environments() + "/partial"))
+      std::filesystem::remove(left, ignored);
+  }
   if (const Cluster* const known = (*store)->cluster()) {
     if (const auto keys = check_keys(*state, *known); !keys) {
       const bool are_missing = keys.error().where.file == state->path() + "/keys";

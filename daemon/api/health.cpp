@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <string>
 
 #include "base/text/rfc3339.hpp"
@@ -72,6 +73,11 @@ Condition storage_condition(const Call& call) {
     if (call.caller.is_admin)
       condition.found += ", first " + first.where.file + ": " + first.message;
     condition.help = (call.caller.is_admin ? first.hint + "; " : "") + "'nexad --check' lists all";
+  } else if (std::error_code error;
+             std::filesystem::exists(call.events.state().upgrade_mark(), error)) {
+    condition.state = ConditionState::problem;
+    condition.found = "the upgrade has not removed the variables of earlier jobs from the state";
+    condition.help = "correct the error in nexad's log, and restart nexad";
   } else if (log.repairs > 0) {
     condition.state = ConditionState::warning;
     condition.found = "damage in " + base::counted(log.repairs, "place") +

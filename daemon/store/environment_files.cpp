@@ -61,7 +61,7 @@ core::Result<void> EnvironmentWriter::store(const std::string& path, std::string
   last_path_ = path;
   last_text_ = std::move(text);
   // A start deletes what a crash has left there.
-  const std::string partial = state_.scratch() + "/environment";
+  const std::string partial = state_.environments() + "/partial";
   const auto done = base::write_private_file(partial, last_text_);
   return done ? base::posix_storage().rename(partial, path) : done;
 }

@@ -140,8 +140,10 @@ class Release040Secrets(earlier.Served, DaemonTest):
         obstacle.mkdir()
         self.serve()
         self.assertIn("stay in the state until the next start", self.daemon_log())
+        self.assertIn("the upgrade has not removed", self.health()["storage"]["found"])
         self.stop_daemon()
         obstacle.rmdir()
+        self.write("state/environments/partial.x1Y2z3", self.secret)  # as after a crash
         self.assert_a_purge_leaves_nothing()
 
 
