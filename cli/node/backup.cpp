@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <system_error>
@@ -122,7 +123,10 @@ Result<void> archive_log(const Answered& plan, const std::string& archive,
     const auto original = base::sha256_file(real_path_of(from));
     const auto copy = original ? base::sha256_file(to) : original.error();
     if (!copy) return copy.error();
-    if (*copy != *original) {
+    // The header of a segment whose secrets nexad has blanked names the unedited one.
+    std::string header;
+    std::getline(std::ifstream(from), header);
+    if (*copy != *original && !header.contains(core::to_hex(*copy))) {
       return core::make_error(
           core::ErrorCode::conflict, "'" + to + "' holds other events",
           "each cluster needs an archive of its own, and a new one after a restore");

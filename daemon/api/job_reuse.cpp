@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/events/event_sink.hpp"
+#include "daemon/tasks/changed_rules.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/fingerprint.hpp"
 #include "formats/job/task_names.hpp"
@@ -49,6 +50,8 @@ struct JobComparison {
     }
     if (now.software == job.description.software && software.has_changed_since(call.events, job))
       parts.emplace_back("a file under 'software'");
+    if (job.decided && !is_result_of_current_rules(call.events.cluster(), job))
+      parts.emplace_back("nexapod's way to run it");
     if (parts.size() > most_named) {
       parts[most_named - 1] = fmt::format("{} more", parts.size() - most_named + 1);
       parts.resize(most_named);

@@ -21,6 +21,13 @@ using core::Result;
 /// The ledger's file may lag behind the facts, from which it can be made again, by this.
 constexpr core::Duration ledger_lag = core::Duration{200'000};
 
+/// Those segments may have come back from an archive, with their secrets.
+bool was_rebuilt_from_earlier_format(const StateStore& store) {
+  if (store.events_to_replay() != store.log().facts()) return false;
+  const auto closed = store.closed_segments();
+  return closed && !std::ranges::all_of(*closed, &LogSegment::has_checksums);
+}
+
 Result<core::Digest> random_secret() {
   core::Digest secret;
   const auto wanted = static_cast<ssize_t>(secret.bytes.size());
@@ -49,8 +56,8 @@ Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
     was_restored_ = daemon::was_restored(state_) || mark_->is_ahead_of(*cluster_);
   }
   const bool is_of_earlier_format = !store_->log().is_of_current_format();
-  if (is_of_earlier_format) {
-    spdlog::info("continuing the event log in the current format");
+  if (is_of_earlier_format) spdlog::info("continuing the event log in the current format");
+  if (is_of_earlier_format || was_rebuilt_from_earlier_format(*store_)) {
     if (auto done = base::replace_file(base::posix_storage(), state_.upgrade_mark(), ""); !done)
       return done;
   }

@@ -29,6 +29,12 @@ std::string segment_header(std::uint64_t after, const std::optional<SegmentDiges
   return format_header(log_format, current_log_version, members);
 }
 
+std::string header_of_edited_segment(std::uint64_t after, const std::string& original) {
+  return format_header(
+      log_format, current_log_version,
+      ",\"after\":" + std::to_string(after) + ",\"edited_from\":\"" + original + '"');
+}
+
 Result<LogSegment> read_segment_header(base::StorageFile& file, const std::string& path) {
   constexpr std::size_t longest_header = 4096;
   std::string text(longest_header, '\0');

@@ -37,6 +37,9 @@ struct LogSegment {
 /// The first line of a segment that follows so many events.
 std::string segment_header(std::uint64_t after, const std::optional<SegmentDigest>& previous = {});
 
+/// The same for a segment that replaces one with that SHA-256, which an archive may hold.
+std::string header_of_edited_segment(std::uint64_t after, const std::string& original);
+
 /// Errors: `corrupt`, `unsupported`, `io`.
 core::Result<LogSegment> read_segment_header(base::StorageFile& file, const std::string& path);
 

@@ -4,8 +4,10 @@
 
 #include <string>
 
+#include "base/crypto/sha256.hpp"
 #include "base/os/byte_source.hpp"
 #include "base/os/line_reader.hpp"
+#include "core/bytes/hex.hpp"
 #include "daemon/log/fact_json.hpp"
 #include "daemon/log/fact_log.hpp"
 #include "daemon/log/line_checksum.hpp"
@@ -22,7 +24,10 @@ core::Result<bool> copy_edited_events(const LogSegment& segment, const EventEdit
   base::LineReader lines(std::move(*bytes), longest_event_line);
   std::string line;
   if (const auto header = lines.next(line); !header) return header.error();
-  std::string text = segment_header(segment.after);
+  const auto original =
+      copy == nullptr ? core::Result(core::Digest{}) : base::sha256_file(segment.path);
+  if (!original) return original.error();
+  std::string text = header_of_edited_segment(segment.after, core::to_hex(*original));
   std::uint64_t written = 0;
   for (std::uint64_t number = segment.after + 1; number <= segment.last; ++number) {
     const auto has_line = lines.next(line);

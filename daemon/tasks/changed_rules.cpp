@@ -16,20 +16,29 @@ const char* changed_feature_of(const core::JobDescription& job) {
   if (!job.script.starts_with("#!") && isolation::has_pipe(job.script)) return "pipes";
   if (std::ranges::any_of(job.outputs, formats::job::is_glob, &core::JobOutput::path))
     return "output patterns";
-  if (std::ranges::any_of(job.inputs, formats::job::is_job_source, &core::JobInput::source))
-    return "the outputs of other jobs";
   return nullptr;
+}
+
+bool has_vote_from_before_upgrade(const Cluster& cluster, const JobRecord& job) {
+  return !job.batch_job && std::ranges::any_of(job.replicas, [&](const ReplicaRecord& replica) {
+    return replica.started < cluster.outages().upgraded &&
+           (replica.commitment || replica.phase == ReplicaPhase::on_node);
+  });
 }
 
 }  // namespace
 
+bool is_result_of_current_rules(const Cluster& cluster, const JobRecord& job) {
+  return !has_vote_from_before_upgrade(cluster, job) ||
+         changed_feature_of(job.description) == nullptr;
+}
+
 core::Result<void> check_rules_unchanged(const Cluster& cluster, const JobRecord& job) {
-  const auto votes_from_before = [&](const ReplicaRecord& replica) {
-    return replica.started < cluster.outages().upgraded &&
-           (replica.commitment || replica.phase == ReplicaPhase::on_node);
-  };
-  if (job.batch_job || std::ranges::none_of(job.replicas, votes_from_before)) return {};
-  const char* const feature = changed_feature_of(job.description);
+  if (!has_vote_from_before_upgrade(cluster, job)) return {};
+  const char* feature = changed_feature_of(job.description);
+  if (std::ranges::any_of(job.description.inputs, formats::job::is_job_source,
+                          &core::JobInput::source))
+    feature = "the outputs of other jobs";
   if (feature == nullptr) return {};
   return core::make_error(
       core::ErrorCode::conflict,

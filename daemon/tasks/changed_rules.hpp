@@ -9,4 +9,7 @@ namespace nexa::daemon {
 /// replica of a job that used one of them then might outvote honest nodes. Errors: `conflict`.
 core::Result<void> check_rules_unchanged(const Cluster& cluster, const JobRecord& job);
 
+/// Whether the same rules would have given a stored result. Its inputs are compared elsewhere.
+bool is_result_of_current_rules(const Cluster& cluster, const JobRecord& job);
+
 }  // namespace nexa::daemon

@@ -1,6 +1,7 @@
 """What release 0.4.0 has stored passes the tests of the earlier releases."""
 
 import hashlib
+import json
 import shutil
 import tarfile
 import unittest
@@ -125,6 +126,17 @@ class Release040Secrets(earlier.Served, DaemonTest):
             (self.state / "snapshot").unlink()
             if output == "rebuilt":
                 shutil.copytree(self.folder / "segments", self.state / "log", dirs_exist_ok=True)
+        self.assertEqual(self.holders("state/log"), [])
+        self.serve()
+        self.succeeds("backup", "--archive-log", "segments", "--socket", self.socket)
+
+    def test_a_rerun_keeps_no_result_of_the_earlier_rules_for_pipes(self):
+        self.serve()
+        script = 'printf %s "$KEY" | sha256sum | cut -c-64 > r'
+        self.write("job.yaml", json.dumps({"name": "job", "script": script, "outputs": ["r"],
+                                           "environment": {"KEY": self.secret}, "array": "0-1"}))
+        self.as_owner("submit", "job.yaml", "--reuse", self.jobs["indexes"])
+        self.assertEqual(len(self.document("queue", "--tasks")["jobs"]), 3)
 
     def test_a_result_of_the_earlier_rules_for_pipes_is_not_judged_by_the_new_ones(self):
         for _ in ("from the snapshot", "rebuilt"):
