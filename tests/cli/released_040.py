@@ -1,7 +1,6 @@
 """What release 0.4.0 has stored passes the tests of the earlier releases."""
 
 import hashlib
-import json
 import shutil
 import tarfile
 import unittest
@@ -130,13 +129,11 @@ class Release040Secrets(earlier.Served, DaemonTest):
         self.serve()
         self.succeeds("backup", "--archive-log", "segments", "--socket", self.socket)
 
-    def test_a_rerun_keeps_no_result_of_the_earlier_rules_for_pipes(self):
+    def test_a_workflow_reuses_no_result_of_the_earlier_rules_for_pipes(self):
         self.serve()
-        script = 'printf %s "$KEY" | sha256sum | cut -c-64 > r'
-        self.write("job.yaml", json.dumps({"name": "job", "script": script, "outputs": ["r"],
-                                           "environment": {"KEY": self.secret}, "array": "0-1"}))
-        self.as_owner("submit", "job.yaml", "--reuse", self.jobs["indexes"])
-        self.assertEqual(len(self.document("queue", "--tasks")["jobs"]), 3)
+        self.as_owner("submit", "flow.yaml")
+        self.assertEqual(sorted(row["name"] for row in self.document("queue")["jobs"]),
+                         ["flow.piped", "job"])
 
     def test_a_result_of_the_earlier_rules_for_pipes_is_not_judged_by_the_new_ones(self):
         for _ in ("from the snapshot", "rebuilt"):

@@ -198,6 +198,10 @@ class Secrets(ApiTest):
                     failed=self.submit_with_secret('echo "no licence for $KEY" >&2; exit 2'),
                     indexes=self.submit_with_secret(array="0-1"),
                     sweep=self.submit_with_secret(array={"values": {"D": [1, 2]}}))
+        flow = self.write("flow.yaml", json.dumps({"name": "flow", "steps": {
+            "piped": {"script": "seq 3 | wc -l > r", "outputs": ["r"]},
+            "plain": {"script": "seq 3 > r", "outputs": ["r"]}}}))
+        self.succeeds(*self.alice, "submit", flow, "--wait")
         self.succeeds("job", "purge", self.jobs["purged"])
         self.succeeds(*self.alice, "job", "result", self.jobs["accepted"], "--archive", "old.tar")
         with tarfile.open(self.folder / "old.tar") as archive:
@@ -209,7 +213,8 @@ class Secrets(ApiTest):
                      for row in self.document("queue", "--all", "--tasks")["jobs"]}
         save(self, "secrets", {"secret": self.secret, "token": self.alice[3], "jobs": self.jobs,
                                "contract": contract.decode(), "contracts": contracts},
-             {"state.yaml": self.cluster_file, "segments": self.folder / "segments"},
+             {"state.yaml": self.cluster_file, "segments": self.folder / "segments",
+              "flow.yaml": flow},
              self.stop_with_whole_log)
 
     def stop_with_whole_log(self):
