@@ -110,6 +110,14 @@ bool fits_node(const core::JobDescription& job, const NodeRecord& node, const Ti
          (gpu_type.empty() || gpu_type == node.node.gpu_type);
 }
 
+enum class ControlPurpose : std::uint8_t { suspicion, screening, retest };
+
+ControlPurpose purpose_of_control(const Cluster& cluster, const NodeRecord& node) {
+  if (node.screening.fence.stage == FenceStage::testing) return ControlPurpose::retest;
+  return cluster.controls().requested.contains(node.id) ? ControlPurpose::screening
+                                                        : ControlPurpose::suspicion;
+}
+
 }  // namespace
 
 /// Job files and built-in kernels take turns on each node: a node can recognize the kernels, and it
@@ -257,10 +265,13 @@ void Screener::advance() {
   const auto sweep = sweep_for(node);
   workers_.run([prepared, named, sweep,
                 cache = cache_] { prepared->emplace(prepare_control(named, sweep, cache)); },
-               [this, prepared, sweep, name = node.node.name] {
+               [this, prepared, sweep, id = node.id, purpose = purpose_of_control(cluster, node)] {
                  is_preparing_ = false;
+                 const NodeRecord& target = events_.cluster().nodes()[id.value];
+                 // A retest or screening that was requested meanwhile needs another job.
+                 if (purpose != purpose_of_control(events_.cluster(), target)) return;
                  Result<formats::NamedControl>& control = **prepared;
-                 if (control) return submit(name, std::move(*control), sweep);
+                 if (control) return submit(target.node.name, std::move(*control), sweep);
                  spdlog::error("cannot prepare a control job: {}", control.error().message);
                  retry_at_ = events_.now() + pause_after_failed_control;
                });

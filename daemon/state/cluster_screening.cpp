@@ -50,16 +50,18 @@ std::string Cluster::submitter_name(core::UserId user) const {
 // --- control jobs
 
 void Cluster::on(const validator::ControlWanted& wanted, core::Time /*now*/) {
-  controls_.wanted.push_back(wanted.node);
+  // The validator asks again at each request for a screening.
+  if (!std::ranges::contains(controls_.wanted, wanted.node))
+    controls_.wanted.push_back(wanted.node);
 }
 
 Result<void> Cluster::on(const ControlAsked& fact, core::Time now) {
   const NodeRecord* node = find_node(fact.node);
   if (node == nullptr) return unknown_node(fact.node);
-  if (fact.job != next_job() || !controls_.take_wanted(node->id)) {
-    return core::make_error(core::ErrorCode::conflict,
-                            "no such control job was requested for node '" + fact.node + '\'');
-  }
+  if (fact.job != next_job())
+    return core::make_error(core::ErrorCode::conflict, "the control job does not have the next ID");
+  // The node need not be there: in a log of 0.4.0, each repeated request has a job of its own.
+  controls_.take_wanted(node->id);
   job_ids_.last = fact.job.value;
   JobRecord& job = jobs_[fact.job];
   job.id = fact.job;

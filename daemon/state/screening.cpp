@@ -162,12 +162,9 @@ std::vector<const validator::evidence::TestRecord*> ControlState::accusing_tests
   return found;
 }
 
-bool ControlState::take_wanted(core::NodeId node) {
+void ControlState::take_wanted(core::NodeId node) {
   requested.erase(node);
-  const auto found = std::find(wanted.begin(), wanted.end(), node);
-  if (found == wanted.end()) return false;
-  wanted.erase(found);
-  return true;
+  std::erase(wanted, node);
 }
 
 bool ControlState::excuses(JobRecord& job, const ReplicaRecord& replica) const {

@@ -24,8 +24,8 @@ struct ControlState {
   validator::evidence::TestBook tests;
   tier::RateBook gpu_rates;  ///< of each node's slowest card
 
-  /// Takes a node off `wanted`. False if it was not on it.
-  bool take_wanted(core::NodeId node);
+  /// Takes a node off `wanted` and `requested`.
+  void take_wanted(core::NodeId node);
   /// Whether a control job's replica has ended badly for a reason that need not be the node's. If
   /// so, the job is marked as withdrawn, and the caller cancels it.
   bool excuses(JobRecord& job, const ReplicaRecord& replica) const;

@@ -126,6 +126,22 @@ TEST_F(NodesOfSlurm, AreNotSharedByReplicasOnSeveralNodes) {
   cluster_->check();
 }
 
+TEST_F(NodesOfSlurm, GetOneControlJobForRequestsThatPrecedeIt) {
+  ASSERT_TRUE(cluster_.tell(ScreeningAsked{"n4", "test"}));
+  ASSERT_TRUE(cluster_.tell(NodeFenced{"n4", FenceStage::testing, JobId{9}, "core 2"}));
+  EXPECT_EQ(cluster_->controls().wanted.size(), 1U);
+  // A log of 0.4.0 has a job for each request, and must replay.
+  for (int request = 0; request < 2; ++request) {
+    EXPECT_TRUE(cluster_.tell(ControlAsked{.job = cluster_->next_job(),
+                                           .node = "n4",
+                                           .user = "root",
+                                           .description = small_job("control"),
+                                           .answer = {}}));
+    EXPECT_TRUE(cluster_->controls().wanted.empty());
+  }
+  cluster_->check();
+}
+
 TEST_F(NodesOfSlurm, GetAControlJobButNoReplicaWhileTheyAreRetested) {
   EXPECT_FALSE(cluster_.tell(NodeFenced{"n7", FenceStage::to_drain, JobId{9}, ""}));
   ASSERT_TRUE(cluster_.tell(NodeFenced{"n4", FenceStage::drained, JobId{9}, "core 2"}));
