@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstring>
 #include <initializer_list>
 
@@ -41,6 +42,8 @@ std::string likely_cause(const isolation::SandboxedRun& outcome,
     return fmt::format("; it ran out of memory, and its memory limit is {} (resources.memory)",
                        base::memory_text(limits.memory_bytes >> 10U));
   }
+  if (outcome.end == isolation::JobEnd::signalled && outcome.status == SIGPIPE)
+    return "; a loop may have run on for too long after the reader of its pipe had left";
   constexpr int command_not_found = 127;
   const bool lacks_directory = said({"/opt/", "/home/", "/etc/"}) && said({"No such file"});
   if (outcome.status == command_not_found || lacks_directory) {

@@ -5,6 +5,8 @@ import json
 import common
 from daemon_lab import DaemonTest
 
+MANY_COMMANDS = "for i in {1..99}; do (:); done"
+
 
 class ScriptTest(DaemonTest):
     def setUp(self):
@@ -40,7 +42,8 @@ class Pipes(ScriptTest):
     def test_a_writer_that_only_got_sigpipe_has_not_failed(self):
         lines = {"seq 999999 | sort -n | head -1": "1", "yes | cat | head -1": "y",
                  'x=$(yes a | head -1); echo "$x"': "a", "f() { yes b | cat; }; f | head -1": "b",
-                 "(yes c | head -1)": "c", "while :; do /bin/echo d; done | head -1": "d",
+                 "(yes c | head -1)": "c",
+                 f"while /bin/echo d; do {MANY_COMMANDS}; done | head -1": "d",
                  "while :; do echo e; done | head -1": "e",
                  "if yes | grep -q y; then echo found; else echo missed; fi": "found",
                  "! yes | grep -q y || echo negated": "negated",
@@ -75,9 +78,20 @@ class Pipes(ScriptTest):
                      "sh -c 'echo 1; sleep 0.3; echo 2; echo 3; exit 3' | head -1"):
             with self.subTest(line):
                 self.failure(f"{line}\necho 1 > out")
-        script = "while :; do python3 -Sc 'print(5)'; sleep 0.1; done | head -1 > out\n" \
-                 "seq 9999 | tee all | head -1 >> out; wc -l < all >> out"
-        self.assertEqual((self.result(script) / "out").read_text().split(), ["5", "1", "9999"])
+        script = "seq 9999 | tee all | head -1 > out; wc -l < all >> out"
+        self.assertEqual((self.result(script) / "out").read_text().split(), ["1", "9999"])
+
+    def test_an_early_reader_skips_no_command_of_a_loop_or_group(self):
+        writers = {"for i in $(seq 30); do /bin/echo $i; sleep 0.15; echo >> rows; done": "30",
+                   "for i in $(seq 30); do (echo $i); sleep 0.15; echo >> rows; done": "30",
+                   "{ yes | while read -r y; do echo $y; done; echo > rows; }": "1",
+                   "{ (yes; echo > rows); echo >> rows; }": "2"}
+        script = "\n".join(f": > rows; {one} | head -1; wc -l < rows >> out" for one in writers)
+        self.assertEqual((self.result(script) / "out").read_text().split(), list(writers.values()))
+
+    def test_a_loop_that_is_given_up_fails_the_job(self):
+        script = f"while :; do /bin/echo; {MANY_COMMANDS}; done | head -1 > out"
+        self.assertRegex(self.failure(script), "SIGPIPE.*a loop may have run on")
 
     def test_a_pipe_carries_what_it_would_in_any_shell(self):
         lines = {"seq 300000 | cat | tail -1": "300000", "x=$(seq 50000); echo ${#x}": "288893",

@@ -20,6 +20,13 @@ constexpr int signal_status = 128;
 /// So much more is taken and discarded after the reader has left, within `patience_ms`. A writer
 /// that needs no more ends with its own status, so that `2>&1 | head` hides no error.
 constexpr ssize_t most_discarded_bytes = ssize_t{1} << 20;
+constexpr long patience_ms = 2000;
+
+long now_ms() {
+  timespec now{};
+  ::clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
+}
 
 /// Zero-terminated, and empty after an error.
 template <size_t Size>
@@ -44,12 +51,6 @@ bool runs_tail(pid_t process) {  // NOLINT(misc-no-recursion)
     child = *at == ' ' ? 0 : child * 10 + (*at - '0');
   }
   return false;
-}
-
-/// A subshell or a script passes the signal on as its exit status.
-bool is_sigpipe(int status) {
-  return WIFSIGNALED(status) ? WTERMSIG(status) == SIGPIPE
-                             : WIFEXITED(status) && WEXITSTATUS(status) == signal_status + SIGPIPE;
 }
 
 /// A sender that has ended was a short command such as `kill`.
@@ -178,21 +179,17 @@ int relay_while_running(Relay& relay, pid_t writer, const sigset_t& signals) {
 
 }  // namespace
 
-long now_ms() {
-  timespec now{};
-  ::clock_gettime(CLOCK_MONOTONIC, &now);
-  return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
-}
-
-void relay_until_end(pid_t writer, const sigset_t& signals, const bool& has_children,
+void relay_until_end(pid_t writer, const sigset_t& signals, const bool& is_program,
                      bool is_patient) {
   Relay relay(writer, is_patient);
   const int status = relay_while_running(relay, writer, signals);
-  const bool was_refused = relay.state() == Relay::State::refused;
-  const bool is_excused = is_sigpipe(status)
-                              ? was_refused || relay.state() == Relay::State::abandoned
-                              : was_refused && !has_children && WIFEXITED(status);
   const int code = WIFSIGNALED(status) ? signal_status + WTERMSIG(status) : WEXITSTATUS(status);
+  const bool was_refused = relay.state() == Relay::State::refused;
+  const bool was_cut = was_refused || relay.state() == Relay::State::abandoned;
+  // A subshell that exits with the status of SIGPIPE has skipped its further commands.
+  const bool is_excused = code == signal_status + SIGPIPE
+                              ? was_cut && (is_program || WIFSIGNALED(status))
+                              : was_refused && WIFEXITED(status) && (is_program || code == 0);
   relay.drain();
   // The shell must not wait for what the writer has left in the background.
   if (relay.is_open() && ::fork() <= 0) {

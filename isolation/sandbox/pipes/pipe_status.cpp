@@ -17,6 +17,7 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -25,14 +26,13 @@
 
 namespace {
 
-int new_pipe = -1;       ///< the write end that the next child may make its output
-int own_pipe = -1;       ///< the same in that child
-ino_t relayed_pipe = 0;  ///< the output that this writer was given
-/// When a writer has found its output broken, and how many commands it has started since.
-long broken_at_ms = 0;
-int commands_since_break = 0;
-/// Shared with the writer's parent: the writer is a subshell that has run a command.
-bool* has_children = nullptr;
+int new_pipe = -1;             ///< the write end that the next child may make its output
+int own_pipe = -1;             ///< the same in that child
+ino_t relayed_pipe = 0;        ///< the output that this writer was given
+int commands_since_break = 0;  ///< that a subshell has started with a broken output
+pid_t supervised = 0;
+/// Shared with the parent of `supervised`: that process is no longer a subshell.
+bool* is_program = nullptr;
 
 template <class Function>
 Function* replaced(const char* name) {
@@ -42,6 +42,7 @@ Function* replaced(const char* name) {
 auto* const real_pipe = replaced<int(int*)>("pipe");
 auto* const real_fork = replaced<pid_t()>("fork");
 auto* const real_dup2 = replaced<int(int, int)>("dup2");
+auto* const real_waitpid = replaced<pid_t(pid_t, int*, int)>("waitpid");
 auto* const real_execve = replaced<int(const char*, char* const*, char* const*)>("execve");
 
 /// Zero for another kind of file.
@@ -57,11 +58,11 @@ bool is_output_broken() {
   return ::poll(&output, 1, 0) == 1 && (output.revents & POLLERR) != 0;
 }
 
-/// Only SIGPIPE ends `while :; do date; done | head`.
-bool is_in_endless_loop() {
-  constexpr int most_commands = 10;
-  return commands_since_break > most_commands &&
-         nexa::pipes::now_ms() - broken_at_ms > nexa::pipes::patience_ms;
+/// Only SIGPIPE ends `while date; do :; done | head`, so a loop is shown it in the end. If `set -e`
+/// then aborts the loop, the writer has failed, since it may have had more to do.
+bool hides_sigpipe() {
+  constexpr int most_commands = 5000;
+  return commands_since_break <= most_commands;
 }
 
 /// Any other end of a pipe would keep a SIGPIPE or an end of file from its process.
@@ -78,7 +79,6 @@ void become_supervised_writer(bool is_patient) {
       ::mmap(nullptr, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   int ends[2];  // NOLINT(modernize-avoid-c-arrays): no C++ runtime
   if (shared == MAP_FAILED || real_pipe(ends) != 0) return;
-  has_children = static_cast<bool*>(shared);
   sigset_t all;
   sigset_t before;
   ::sigfillset(&all);
@@ -90,7 +90,7 @@ void become_supervised_writer(bool is_patient) {
   if (writer > 0) {
     real_dup2(ends[0], STDIN_FILENO);
     close_all_but_input_and_output();
-    nexa::pipes::relay_until_end(writer, all, *has_children, is_patient);
+    nexa::pipes::relay_until_end(writer, all, *static_cast<bool*>(shared), is_patient);
   }
   if (writer == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
@@ -99,6 +99,8 @@ void become_supervised_writer(bool is_patient) {
     real_dup2(ends[1], STDOUT_FILENO);
     relayed_pipe = pipe_at(STDOUT_FILENO);
     commands_since_break = 0;
+    supervised = ::getpid();
+    is_program = static_cast<bool*>(shared);
   }
   ::close(ends[0]);
   ::close(ends[1]);
@@ -126,13 +128,19 @@ NEXA_REPLACE(int, close, (int descriptor)) {
 }
 
 NEXA_REPLACE(pid_t, fork, ()) {
-  // A command substitution has a pipe of its own.
-  if (has_children != nullptr && new_pipe < 0) *has_children = true;
-  if (relayed_pipe != 0 && is_output_broken() && commands_since_break++ == 0)
-    broken_at_ms = nexa::pipes::now_ms();
+  if (relayed_pipe != 0 && is_output_broken()) ++commands_since_break;
   const pid_t child = real_fork();
   if (child == 0) own_pipe = new_pipe;
   if (child >= 0) new_pipe = -1;
+  return child;
+}
+
+// A subshell within a writer has no parent of its own.
+NEXA_REPLACE(pid_t, waitpid, (pid_t process, int* status, int options)) {
+  const pid_t child = real_waitpid(process, status, options);
+  if (child > 0 && status != nullptr && WIFSIGNALED(*status) && WTERMSIG(*status) == SIGPIPE &&
+      pipe_at(STDOUT_FILENO) == relayed_pipe && is_output_broken() && hides_sigpipe())
+    *status = 0;
   return child;
 }
 
@@ -145,7 +153,8 @@ NEXA_REPLACE(int, dup2, (int from, int to)) {
 }
 
 NEXA_REPLACE(int, execve, (const char* path, char* const* words, char* const* variables)) {
-  if (relayed_pipe != 0 && *has_children && pipe_at(STDOUT_FILENO) == relayed_pipe)
-    become_supervised_writer(!is_in_endless_loop());
+  if (relayed_pipe != 0 && ::getpid() != supervised && pipe_at(STDOUT_FILENO) == relayed_pipe)
+    become_supervised_writer(hides_sigpipe());
+  if (::getpid() == supervised) *is_program = true;
   return real_execve(path, words, variables);
 }
