@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <string>
 
 #include "base/text/rfc3339.hpp"
@@ -73,8 +72,7 @@ Condition storage_condition(const Call& call) {
     if (call.caller.is_admin)
       condition.found += ", first " + first.where.file + ": " + first.message;
     condition.help = (call.caller.is_admin ? first.hint + "; " : "") + "'nexad --check' lists all";
-  } else if (std::error_code error;
-             std::filesystem::exists(call.events.state().upgrade_mark(), error)) {
+  } else if (call.events.is_upgrading()) {
     condition.state = ConditionState::problem;
     condition.found = "the upgrade has not removed the variables of earlier jobs from the state";
     condition.help = "correct the error in nexad's log, and restart nexad";

@@ -1,7 +1,5 @@
 #include "daemon/events/earlier_secrets.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <map>
 #include <ranges>
@@ -82,10 +80,6 @@ core::Result<void> conceal_records(EventSink& events) {
     if (!std::ranges::includes(names, job.description.environment | std::views::keys))
       jobs.push_back(job.id);
   });
-  // Its rows quote the failures, and nexad rebuilds it.
-  for (const char* const suffix : {"", "-wal", "-shm"}) {
-    if (!jobs.empty()) ::unlink((events.state().lists() + suffix).c_str());
-  }
   EnvironmentWriter files(events.state());
   constexpr std::ptrdiff_t jobs_per_sync = 1000;
   for (const auto batch : jobs | std::views::chunk(jobs_per_sync)) {

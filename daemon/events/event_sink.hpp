@@ -51,6 +51,8 @@ class EventSink {
   [[nodiscard]] bool is_private() const { return options_.is_private; }
   /// Whether this start has found the state to be a copy, or rolled back.
   [[nodiscard]] bool was_restored() const { return was_restored_; }
+  /// Whether the state may still hold the values of variables that an earlier release has stored.
+  [[nodiscard]] bool is_upgrading() const;
   /// See `HighWaterMark::problem`.
   [[nodiscard]] std::string mark_problem() const { return mark_ ? mark_->problem() : ""; }
   [[nodiscard]] const StateStore& store() const { return *store_; }
@@ -127,7 +129,6 @@ class EventSink {
   void start_watching();
   void note(const ClusterFact& fact);
   void note(const ClusterEffect& effect);
-  [[nodiscard]] bool is_upgrading() const;
   core::Result<void> compact(bool with_snapshot, bool in_background);
   core::Result<void> step_after_compaction();
   void delete_what_is_purged();

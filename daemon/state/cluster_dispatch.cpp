@@ -34,6 +34,7 @@ class Cluster::Dispatch {
     } else if (const auto live = to_.jobs_.find(fact.job); live != to_.jobs_.end()) {
       fact.apply_to(live->second);
     }
+    ++to_.purge_count_;
     return {};
   }
   Done operator()(const AccountRestricted& fact) const { return to_.billing_.apply(fact); }

@@ -161,7 +161,10 @@ Result<ListTables::Contents> ListTables::connect(const Expected& expected) {
   if (contents.last_job <= expected.last_job && number_in_cell(meta["purges"]) == expected.purges) {
     return contents;
   }
-  if (const auto emptied = run("DELETE FROM nexa_jobs"); !emptied) return emptied.error();
+  auto emptied = run("DELETE FROM nexa_jobs");
+  // The rows may quote secrets, which stay in the file until a checkpoint.
+  if (emptied && is_own_file) emptied = run("PRAGMA wal_checkpoint(TRUNCATE)");
+  if (!emptied) return emptied.error();
   return Contents{};
 }
 
