@@ -2,13 +2,15 @@
 
 import hashlib
 import shutil
+import sqlite3
 import tarfile
 import unittest
+from contextlib import closing
 
 import common
 import job_secrets
 import released_files as earlier
-from daemon_lab import DaemonTest
+from daemon_lab import DaemonTest, wait_until
 
 
 class Release040(earlier.Release030):
@@ -129,17 +131,25 @@ class Release040Secrets(earlier.Served, DaemonTest):
         self.serve()
         self.succeeds("backup", "--archive-log", "segments", "--socket", self.socket)
 
-    def test_a_workflow_reuses_no_result_of_the_earlier_rules_for_pipes(self):
+    def test_the_list_index_loses_the_rows_that_quote_the_secret(self):
+        # The row of a failed job that has left the snapshot.
+        with closing(sqlite3.connect(self.state / "lists.db")) as index, index:
+            index.execute("UPDATE nexa_jobs SET json = json_set(json, '$.reason', ?) WHERE id = 1",
+                          [self.secret])
+        self.serve()
+        wait_until(lambda: "lists.db" not in " ".join(self.holders("state")))
+        self.assertNotIn(self.secret, self.succeeds("--json", "queue", "--all"))
+
+    def test_a_workflow_reuses_no_result_of_the_earlier_rules_for_pipes_and_tables(self):
         self.serve()
         self.as_owner("submit", "flow.yaml")
         self.assertEqual(sorted(row["name"] for row in self.document("queue")["jobs"]),
-                         ["flow.piped", "job"])
+                         ["flow.piped", "flow.reads_sign", "job"])
 
     def test_a_result_of_the_earlier_rules_for_pipes_is_not_judged_by_the_new_ones(self):
         for _ in ("from the snapshot", "rebuilt"):
             self.serve()
             self.fails(1, "dispute", "open", self.jobs["accepted"], says="the rules for pipes")
-            self.assertNotIn("lists.db", " ".join(self.holders("state")))
             self.stop_daemon()
             (self.state / "snapshot").unlink()
 

@@ -200,7 +200,12 @@ class Secrets(ApiTest):
                     sweep=self.submit_with_secret(array={"values": {"D": [1, 2]}}))
         flow = self.write("flow.yaml", json.dumps({"name": "flow", "steps": {
             "piped": {"script": "seq 3 | wc -l > r", "outputs": ["r"]},
-            "plain": {"script": "seq 3 > r", "outputs": ["r"]}}}))
+            "plain": {"script": "seq 3 > r", "outputs": ["r"]},
+            **{name: {"script": "seq 3 > r", "outputs": ["r"], "array": {"values": {"D": values}}}
+               for name, values in (("sign", ["-O2", "O3"]), ("word", ["O2", "O3"]))},
+            **{f"reads_{name}": {"script": f"cp /input/{name}/tasks.csv r", "outputs": ["r"],
+                                 "inputs": [f"step://{name}"]}
+               for name in ("sign", "word")}}}))
         self.succeeds(*self.alice, "submit", flow, "--wait")
         self.succeeds("job", "purge", self.jobs["purged"])
         self.succeeds(*self.alice, "job", "result", self.jobs["accepted"], "--archive", "old.tar")
