@@ -138,7 +138,7 @@ class Release040Secrets(earlier.Served, DaemonTest):
                           [self.secret])
         self.serve()
         wait_until(lambda: "lists.db" not in " ".join(self.holders("state")))
-        self.assertNotIn(self.secret, self.succeeds("--json", "queue", "--all"))
+        self.assertNotIn(self.secret, str(self.document("queue", "--all")))
 
     def test_a_workflow_reuses_no_result_of_the_earlier_rules_for_pipes_and_tables(self):
         self.serve()
