@@ -6,7 +6,8 @@ nexa_module(isolation DEPENDS core base formats EXCEPT readings/preload sandbox/
 # Users' programs load these libraries, so they get no sanitizer and no runtime. nexad embeds them.
 file(GLOB sources CONFIGURE_DEPENDS "readings/preload/*.cpp")
 add_library(nexa-readings MODULE ${sources})
-add_library(nexa-pipes MODULE sandbox/pipes/pipe_relay.cpp sandbox/pipes/pipe_status.cpp)
+file(GLOB sources CONFIGURE_DEPENDS "sandbox/pipes/*.cpp")
+add_library(nexa-pipes MODULE ${sources})
 foreach(library nexa-readings nexa-pipes)
   target_include_directories(${library} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics

@@ -43,7 +43,7 @@ std::string likely_cause(const isolation::SandboxedRun& outcome,
                        base::memory_text(limits.memory_bytes >> 10U));
   }
   if (outcome.end == isolation::JobEnd::signalled && outcome.status == SIGPIPE)
-    return "; a loop may have run on for too long after the reader of its pipe had left";
+    return "; a reader such as head may have left while a loop or tee had more to do";
   constexpr int command_not_found = 127;
   const bool lacks_directory = said({"/opt/", "/home/", "/etc/"}) && said({"No such file"});
   if (outcome.status == command_not_found || lacks_directory) {

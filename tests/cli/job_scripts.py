@@ -39,6 +39,16 @@ class Pipes(ScriptTest):
             with self.subTest(line):
                 self.assertIn("lost: No such file", self.failure(f"{line}\necho 1 > out"))
 
+    def test_a_pipe_fails_the_job_where_bash_drops_its_status(self):
+        for line in ('echo "n=$({})"', "f() {{ local n=$({}); }}; f", "paste <({})",
+                     "for n in $({}); do :; done", 'echo "$(echo "$({})")"; exec touch out'):
+            with self.subTest(line):
+                script = line.format("cat lost | wc -l") + "\necho 1 > out"
+                self.assertIn("a pipe has failed in a subshell", self.failure(script))
+        handled = ("n=$({}) || true", 'echo "$({} || true)"', 'if [ "$({})" = 0 ]; then :; fi',
+                   'echo "$(false)"', 'set +o pipefail; echo "$({})"', "touch out")
+        self.decided("\n".join(line.format("cat lost | wc -l") for line in handled), "accepted")
+
     def test_a_writer_that_only_got_sigpipe_has_not_failed(self):
         lines = {"seq 999999 | sort -n | head -1": "1", "yes | cat | head -1": "y",
                  'x=$(yes a | head -1); echo "$x"': "a", "f() { yes b | cat; }; f | head -1": "b",
@@ -91,7 +101,7 @@ class Pipes(ScriptTest):
 
     def test_a_loop_that_is_given_up_fails_the_job(self):
         script = f"while :; do /bin/echo; {MANY_COMMANDS}; done | head -1 > out"
-        self.assertRegex(self.failure(script), "SIGPIPE.*a loop may have run on")
+        self.assertRegex(self.failure(script), "SIGPIPE.*a loop or tee had more to do")
 
     def test_a_pipe_carries_what_it_would_in_any_shell(self):
         lines = {"seq 300000 | cat | tail -1": "300000", "x=$(seq 50000); echo ${#x}": "288893",

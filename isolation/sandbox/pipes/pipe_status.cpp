@@ -11,7 +11,6 @@
 //
 // The library has no C++ runtime and no versioned symbols, so that any C library can load it.
 
-#include <dlfcn.h>
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -22,22 +21,22 @@
 
 #include <csignal>
 
+#include "isolation/sandbox/pipes/dropped_failure.hpp"
 #include "isolation/sandbox/pipes/pipe_relay.hpp"
+#include "isolation/sandbox/pipes/replaced.hpp"
 
 namespace {
+
+using nexa::pipes::replaced;
 
 int new_pipe = -1;             ///< the write end that the next child may make its output
 int own_pipe = -1;             ///< the same in that child
 ino_t relayed_pipe = 0;        ///< the output that this writer was given
 int commands_since_break = 0;  ///< that a subshell has started with a broken output
+pid_t last_child = 0;          ///< the reader at the end of a pipeline
 pid_t supervised = 0;
 /// Shared with the parent of `supervised`: that process is no longer a subshell.
 bool* is_program = nullptr;
-
-template <class Function>
-Function* replaced(const char* name) {
-  return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
-}
 
 auto* const real_pipe = replaced<int(int*)>("pipe");
 auto* const real_fork = replaced<pid_t()>("fork");
@@ -110,10 +109,6 @@ void become_supervised_writer(bool is_patient) {
 
 }  // namespace
 
-#define NEXA_REPLACE(type, name, parameters)                                            \
-  extern "C" [[gnu::visibility("default")]] type nexa_##name parameters __asm__(#name); \
-  type nexa_##name parameters
-
 NEXA_REPLACE(int, pipe, (int* ends)) {
   const int status = real_pipe(ends);
   if (status == 0) new_pipe = ends[1];
@@ -132,15 +127,19 @@ NEXA_REPLACE(pid_t, fork, ()) {
   const pid_t child = real_fork();
   if (child == 0) own_pipe = new_pipe;
   if (child >= 0) new_pipe = -1;
+  last_child = child;
+  nexa::pipes::note_failed_writer(false);
   return child;
 }
 
 // A subshell within a writer has no parent of its own.
 NEXA_REPLACE(pid_t, waitpid, (pid_t process, int* status, int options)) {
   const pid_t child = real_waitpid(process, status, options);
-  if (child > 0 && status != nullptr && WIFSIGNALED(*status) && WTERMSIG(*status) == SIGPIPE &&
+  if (child <= 0 || status == nullptr) return child;
+  if (WIFSIGNALED(*status) && WTERMSIG(*status) == SIGPIPE &&
       pipe_at(STDOUT_FILENO) == relayed_pipe && is_output_broken() && hides_sigpipe())
     *status = 0;
+  if (*status != 0 && child != last_child) nexa::pipes::note_failed_writer(true);
   return child;
 }
 
@@ -153,6 +152,7 @@ NEXA_REPLACE(int, dup2, (int from, int to)) {
 }
 
 NEXA_REPLACE(int, execve, (const char* path, char* const* words, char* const* variables)) {
+  nexa::pipes::exit_if_failure_was_dropped();
   if (relayed_pipe != 0 && ::getpid() != supervised && pipe_at(STDOUT_FILENO) == relayed_pipe)
     become_supervised_writer(hides_sigpipe());
   if (::getpid() == supervised) *is_program = true;

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <dlfcn.h>
+
+/// Defines a function that the shell calls in place of the C library's.
+#define NEXA_REPLACE(type, name, parameters)                                            \
+  extern "C" [[gnu::visibility("default")]] type nexa_##name parameters __asm__(#name); \
+  type nexa_##name parameters
+
+namespace nexa::pipes {
+
+template <class Function>
+Function* replaced(const char* name) {
+  return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
+}
+
+}  // namespace nexa::pipes
