@@ -150,6 +150,7 @@ class Release040Secrets(earlier.Served, DaemonTest):
         for _ in ("from the snapshot", "rebuilt"):
             self.serve()
             self.fails(1, "dispute", "open", self.jobs["accepted"], says="the rules for pipes")
+            self.assertNotIn("lists.db", " ".join(self.holders("state")))
             self.stop_daemon()
             (self.state / "snapshot").unlink()
 
