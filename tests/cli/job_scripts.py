@@ -41,12 +41,16 @@ class Pipes(ScriptTest):
 
     def test_a_pipe_fails_the_job_where_bash_drops_its_status(self):
         for line in ('echo "n=$({})"', "f() {{ local n=$({}); }}; f", "paste <({})",
-                     "for n in $({}); do :; done", 'echo "$(echo "$({})")"; exec touch out'):
-            with self.subTest(line):
-                script = line.format("cat lost | wc -l") + "\necho 1 > out"
-                self.assertIn("a pipe has failed in a subshell", self.failure(script))
+                     "for n in $({}); do :; done", 'echo "$(echo "$({})")"; exec touch out',
+                     "{} & wait", "f() {{ {}; }}; f & wait", "{} & sleep 0.2 | cat & wait"):
+            for pipe in ("cat lost | wc -l", "echo junk | zcat"):
+                with self.subTest(line, pipe=pipe):
+                    script = line.format(pipe) + "\necho 1 > out"
+                    self.assertIn("a pipe has failed in a subshell", self.failure(script))
         handled = ("n=$({}) || true", 'echo "$({} || true)"', 'if [ "$({})" = 0 ]; then :; fi',
-                   'echo "$(false)"', 'set +o pipefail; echo "$({})"', "touch out")
+                   'echo "$(false)"', "{} || true & wait", "yes | head -1 & wait",
+                   "sleep 9 | cat & kill -9 %%; wait", "set +e; {} & wait; set -e",
+                   'set +o pipefail; echo "$({})"', "{} & wait", "touch out")
         self.decided("\n".join(line.format("cat lost | wc -l") for line in handled), "accepted")
 
     def test_a_writer_that_only_got_sigpipe_has_not_failed(self):

@@ -31,9 +31,10 @@ using nexa::pipes::replaced;
 
 int new_pipe = -1;             ///< the write end that the next child may make its output
 int own_pipe = -1;             ///< the same in that child
+int new_input = -1;            ///< the read end of `new_pipe`
+int next_input = -1;           ///< the same, while the shell keeps it for the child after that
 ino_t relayed_pipe = 0;        ///< the output that this writer was given
 int commands_since_break = 0;  ///< that a subshell has started with a broken output
-pid_t last_child = 0;          ///< the reader at the end of a pipeline
 pid_t supervised = 0;
 /// Shared with the parent of `supervised`: that process is no longer a subshell.
 bool* is_program = nullptr;
@@ -111,7 +112,9 @@ void become_supervised_writer(bool is_patient) {
 
 NEXA_REPLACE(int, pipe, (int* ends)) {
   const int status = real_pipe(ends);
-  if (status == 0) new_pipe = ends[1];
+  if (status != 0) return status;
+  new_input = ends[0];
+  new_pipe = ends[1];
   return status;
 }
 
@@ -119,16 +122,19 @@ NEXA_REPLACE(int, pipe, (int* ends)) {
 NEXA_REPLACE(int, close, (int descriptor)) {
   if (descriptor == new_pipe) new_pipe = -1;
   if (descriptor == own_pipe) own_pipe = -1;
+  if (descriptor == new_input) new_input = -1;
+  if (descriptor == next_input) next_input = -1;
   return static_cast<int>(::syscall(SYS_close, descriptor));
 }
 
 NEXA_REPLACE(pid_t, fork, ()) {
   if (relayed_pipe != 0 && is_output_broken()) ++commands_since_break;
   const pid_t child = real_fork();
+  if (child < 0) return child;
   if (child == 0) own_pipe = new_pipe;
-  if (child >= 0) new_pipe = -1;
-  last_child = child;
-  nexa::pipes::note_failed_writer(false);
+  nexa::pipes::note_child(child, next_input >= 0);
+  next_input = child == 0 ? -1 : new_input;
+  new_input = new_pipe = -1;
   return child;
 }
 
@@ -139,7 +145,7 @@ NEXA_REPLACE(pid_t, waitpid, (pid_t process, int* status, int options)) {
   if (WIFSIGNALED(*status) && WTERMSIG(*status) == SIGPIPE &&
       pipe_at(STDOUT_FILENO) == relayed_pipe && is_output_broken() && hides_sigpipe())
     *status = 0;
-  if (*status != 0 && child != last_child) nexa::pipes::note_failed_writer(true);
+  nexa::pipes::note_status(child, *status);
   return child;
 }
 

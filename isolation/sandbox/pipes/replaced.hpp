@@ -14,4 +14,10 @@ Function* replaced(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
+/// Null in a shell that has none of that name.
+template <class Type>
+const Type* shell_variable(const char* name) {
+  return static_cast<const Type*>(::dlsym(RTLD_DEFAULT, name));
+}
+
 }  // namespace nexa::pipes
