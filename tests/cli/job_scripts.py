@@ -42,7 +42,9 @@ class Pipes(ScriptTest):
     def test_a_pipe_fails_the_job_where_bash_drops_its_status(self):
         for line in ('echo "n=$({})"', "f() {{ local n=$({}); }}; f", "paste <({})",
                      "for n in $({}); do :; done", 'echo "$(echo "$({})")"; exec touch out',
-                     "{} & wait", "f() {{ {}; }}; f & wait", "{} & sleep 0.2 | cat & wait"):
+                     "{} & wait", "f() {{ {}; }}; f & wait", "{} & sleep 0.2 | cat & wait",
+                     "set -E; trap '/bin/echo no; exit 1' ERR; echo \"$({})\"",
+                     "false & p=$!; {} & wait $p || true; wait"):
             for pipe in ("cat lost | wc -l", "echo junk | zcat"):
                 with self.subTest(line, pipe=pipe):
                     script = line.format(pipe) + "\necho 1 > out"
@@ -50,8 +52,15 @@ class Pipes(ScriptTest):
         handled = ("n=$({}) || true", 'echo "$({} || true)"', 'if [ "$({})" = 0 ]; then :; fi',
                    'echo "$(false)"', "{} || true & wait", "yes | head -1 & wait",
                    "sleep 9 | cat & kill -9 %%; wait", "set +e; {} & wait; set -e",
+                   "{} & wait $! || true", "sleep 0.2 | {} & wait -n || true",
+                   "sleep 9 | grep x & kill $(jobs -p); wait",
                    'set +o pipefail; echo "$({})"', "{} & wait", "touch out")
         self.decided("\n".join(line.format("cat lost | wc -l") for line in handled), "accepted")
+
+    def test_a_trap_interrupts_the_wait_for_a_pipe(self):
+        script = ("trap 'echo trapped > out; exit 0' USR1; sleep 999 | cat &\n"
+                  "while sleep 0.2; do kill -USR1 $$; done & wait")
+        self.assertEqual((self.result(script) / "out").read_text(), "trapped\n")
 
     def test_a_writer_that_only_got_sigpipe_has_not_failed(self):
         lines = {"seq 999999 | sort -n | head -1": "1", "yes | cat | head -1": "y",
