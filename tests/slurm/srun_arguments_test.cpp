@@ -23,5 +23,12 @@ TEST(SrunArguments, OtherJobsAndTheArgumentsOfTheProgramAreLeftAlone) {
   EXPECT_EQ(index_in({"srun", "-l", "a", "--jobid=12"}), 0U);
 }
 
+TEST(SrunArguments, TheFilesOfAStepGetTheNamesOfThePlainJob) {
+  const std::vector arguments{"srun", "--output", "%j_%t.out", "-e%x.%5j.%J", "--input=%%j.%a",
+                              "-o",   "\\%j",     "a",         "-o",          "%j"};
+  const std::map<std::size_t, std::string> expected{{2, "12_%t.out"}, {3, "-efit.00012.12.%s"}};
+  EXPECT_EQ(fill_file_patterns(arguments, {{'j', "12"}, {'x', "fit"}}), expected);
+}
+
 }  // namespace
 }  // namespace nexa::slurm::srun_arguments_test

@@ -114,16 +114,6 @@ std::span<char*> program_arguments;
   program_arguments = {arguments, static_cast<std::size_t>(count)};
 }
 
-/// `srun --jobid=$SLURM_JOB_ID`, as Open MPI 5 runs it, names a job that is not running.
-void redirect_job_option(const std::string& replica_job) {
-  const char* const submitting = std::getenv(native::submitting_job_variable);
-  if (submitting == nullptr) return;
-  const auto index = nexa::slurm::find_job_option(program_arguments, submitting);
-  if (!index) return;
-  char*& argument = program_arguments[*index];
-  argument = ::strdup(((argument[0] == '-' ? "--jobid=" : "") + replica_job).c_str());
-}
-
 /// What sbatch, srun or salloc was asked for, by the names of variables.
 std::map<std::string, std::string> wishes;
 
@@ -414,7 +404,7 @@ int slurm_spank_init(spank_t spank, int count, char** words) {
     const char* const own_job = std::getenv(native::replica_job_variable);
     if (context == S_CTX_LOCAL && own_job != nullptr) {  // before srun reads its environment
       for (const char* name : {"SLURM_JOB_ID", "SLURM_JOBID"}) ::setenv(name, own_job, 1);
-      redirect_job_option(own_job);
+      nexa::slurm::adapt_to_replica(program_arguments, own_job);
     }
     const bool has_options =
         context == S_CTX_LOCAL || context == S_CTX_ALLOCATOR || context == S_CTX_REMOTE;
