@@ -148,7 +148,8 @@ class HabitRuns:
             with self.subTest(name):
                 self.assertLessEqual({row["outcome"] for row in rows[name]},
                                      {"varies", "unchecked"} if name in random
-                                     else {"varies", "unchecked", "confirmed"}, rows[name])
+                                     else {"varies", "unchecked", "partly", "confirmed"},
+                                     rows[name])
                 self.assertEqual((tree(run.root), log(run.root)), files[name], rows[name])
                 self.assertEqual(list(run.root.rglob(".nexapod")), [])
             if reasons := [row["reason"] for row in rows[name] if row["outcome"] != "confirmed"]:

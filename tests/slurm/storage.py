@@ -56,7 +56,8 @@ class OnStorage:
             runs = [moved("own", "out", RANDOM), moved("common", "../common/out", RANDOM)]
             right = moved("right", "out", "seq 3")
         for run in runs:
-            self.assertIn(self.rows_of(run)[0]["outcome"], ("varies", "unchecked"))
+            (row,) = self.rows_of(run)
+            self.assertIn(row["outcome"], ("varies", "unchecked"), row)
         self.assert_outcome(right.job, "confirmed", "1 file")
 
     def test_files_that_stay_in_a_lasting_tmpdir_are_results(self):
@@ -99,9 +100,10 @@ class NoBirthTimes(OnStorage, HabitTest):
         self.assertNotIn("suspect", self.node_list())
 
     def test_one_item_of_a_work_list_confirms_only_one_task(self):
-        ways = {"for f in a b c; do mkdir $f 2>&- && break; done": ["confirmed", "unchecked"],
-                "for f in x y; do mkdir $f.lock 2>&- && break; done": ["confirmed", "unchecked"],
-                "f=$SLURM_ARRAY_TASK_ID; mkdir $f; echo 1 > settings": ["confirmed", "confirmed"]}
+        # Without events, each task may have written the other one's result too.
+        ways = {"for f in a b c; do mkdir $f 2>&- && break; done": ["partly", "unchecked"],
+                "for f in x y; do mkdir $f.lock 2>&- && break; done": ["partly", "unchecked"],
+                "f=$SLURM_ARRAY_TASK_ID; mkdir $f; echo 1 > settings": ["partly", "partly"]}
         for number, (choice, outcomes) in enumerate(ways.items()):
             first, last = self.new_gate(), self.new_gate()
             habit = Habit(f"{first}; {choice}; echo $f > $f/r; {last}", "mkdir x y", "--array=1-2")

@@ -1,4 +1,5 @@
 #!/bin/bash
+# partly: fit.npz holds a duration, and binary numbers are not interpreted.
 python3 - <<'END'
 import logging, time, numpy, scipy.io, scipy.optimize
 logging.basicConfig(level="INFO", format="%(asctime)s [%(process)d] %(message)s")
