@@ -16,6 +16,8 @@ namespace nexa::protocol {
 
 /// The signed log of a replica that an agent has run; see `protocol/signed_log.hpp`.
 inline constexpr const char* job_log_file = "log.json";
+/// Of a native replica of sbatch or srun; see `verify::runs::ReplicaNotes`.
+inline constexpr const char* run_notes_file = "run-notes";
 
 /// Sends what an executor has left in the folder of a replica and nexad wants of it: commit.json
 /// and reveal.json, or failed.json; stdout, stderr and outputs/. Holes of files are not sent.

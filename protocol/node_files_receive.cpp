@@ -202,7 +202,7 @@ class ReplicaReceiver {
     if (name == "reveal.json") has_reveal_ = true;
     if (name == "failed.json") has_failure_ = true;
     if (name == "commit.json" || name == "reveal.json" || name == "failed.json" ||
-        name == job_log_file) {
+        name == job_log_file || name == run_notes_file) {
       return most_record_bytes;
     }
     if (name.find('/') == std::string::npos)

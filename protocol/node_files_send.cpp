@@ -132,8 +132,8 @@ Result<void> send_part(NodeStream& stream, const base::FileDescriptor& file,
 
 Result<void> send_replica_files(NodeStream& stream, const std::string& folder) {
   FolderSender sender(stream, folder);
-  for (const char* const name :
-       {"commit.json", "reveal.json", "failed.json", "stdout", "stderr", job_log_file, "outputs"}) {
+  for (const char* const name : {"commit.json", "reveal.json", "failed.json", "stdout", "stderr",
+                                 job_log_file, run_notes_file, "outputs"}) {
     if (auto sent = sender.send(name); !sent) return sent;
   }
   return stream.write(line_of_entry({{"end", true}}));

@@ -68,7 +68,6 @@ struct CheckTask {
   std::string first_result;  ///< that of the first replica; empty for that one
   std::string notice;        ///< for `notice_replica`
   core::Duration time_limit{};
-  bool has_experiments = false;  ///< not with a nexad of release 0.3, which sends none of these
   bool is_on_own_nodes = false;
   std::vector<std::string> notes{};  ///< of the earlier replicas that have any
   std::string lessons{};             ///< digest of those of the job's family; empty: it has none

@@ -67,6 +67,7 @@ inline void check_fields(base::JsonRecord& json, CheckReport& report) {
     json.choice("experiment", finding.experiment, validator::checks::experiment_names);
     json.field("may_be_chance", finding.may_be_chance);
   }
+  if (json.has("partial", finding.is_partial)) json.field("partial", finding.is_partial);
   json.field("may_retry", report.may_retry);
   json.field("ran_us", report.ran);
   short_text(json, "reason", report.reason);
@@ -83,8 +84,6 @@ inline void check_fields(base::JsonRecord& json, CheckTask& task) {
   json.field("first_result", task.first_result);
   json.field("notice", task.notice);
   json.field("time_limit_us", task.time_limit);
-  if (!json.has("experiments", task.has_experiments)) return;
-  json.field("experiments", task.has_experiments);
   json.field("own_nodes", task.is_on_own_nodes);
   json.field("notes", task.notes);
   json.field("lessons", task.lessons);

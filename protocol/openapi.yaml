@@ -2114,15 +2114,11 @@ components:
           properties:
             files: {type: array, items: {type: string}}
             file_count: {type: integer}
-            excused:
-              type: array
-              items:
-                type: object
-                required: [name, cause, explanation, count, remembered]
-                properties:
-                  {name: {type: string}, cause: {type: string}, explanation: {type: string},
-                   count: {type: integer}, remembered: {type: boolean}, member: {type: string},
-                   line: {type: integer}, text: {type: string}}
+            disputed: {type: array, items: {$ref: "#/components/schemas/DisputedLines"}}
+            disputed_count: {type: integer}
+            unverified: {type: array, items: {$ref: "#/components/schemas/JudgedLines"}}
+            unverified_count: {type: integer}
+            excused: {type: array, items: {$ref: "#/components/schemas/JudgedLines"}}
             excused_count: {type: integer}
             stdout: {$ref: "#/components/schemas/StdoutDifference"}
         unverified:
@@ -2693,6 +2689,21 @@ components:
       type: object
       required: [name, detail]
       properties: {name: {type: string}, detail: {type: string}}
+    JudgedLines:
+      type: object
+      description: Lines of one shape whose values are excused or unverified, and the first of them
+      required: [name, cause, explanation, count, remembered]
+      properties:
+        {name: {type: string}, cause: {type: string}, explanation: {type: string},
+         count: {type: integer}, remembered: {type: boolean}, member: {type: string},
+         line: {type: integer}, text: {type: string}}
+    DisputedLines:
+      type: object
+      description: The first such line of the outvoted run, and that of the other runs
+      required: [name, count, text, other]
+      properties:
+        {name: {type: string}, count: {type: integer}, member: {type: string},
+         line: {type: integer}, text: {type: string}, other: {type: string}}
     CheckDetails:
       type: object
       properties:
@@ -2700,6 +2711,11 @@ components:
          differing: {type: array, items: {$ref: "#/components/schemas/CheckedFile"}},
          masked: {type: array, items: {$ref: "#/components/schemas/CheckedFile"}},
          not_compared: {type: array, items: {$ref: "#/components/schemas/CheckedFile"}},
+         disputed: {type: array, items: {$ref: "#/components/schemas/DisputedLines"}},
+         unverified: {type: array, items: {$ref: "#/components/schemas/JudgedLines"}},
+         excused: {type: array, items: {$ref: "#/components/schemas/JudgedLines"}},
+         disputed_count: {type: integer}, unverified_count: {type: integer},
+         excused_count: {type: integer}, variation: {type: string},
          differing_count: {type: integer}, masked_count: {type: integer},
          not_compared_count: {type: integer}, diagnosis: {$ref: "#/components/schemas/Diagnosis"},
          kept: {type: string}, damage: {type: string}}
@@ -2716,7 +2732,7 @@ components:
                replicas]
             properties:
               job: {type: string}
-              outcome: {enum: [pending, confirmed, wrong, differs, varies, unchecked]}
+              outcome: {enum: [pending, confirmed, partly, wrong, differs, varies, unchecked]}
               reason: {type: string}
               obstacle: {type: string, description: Why it is unchecked}
               check: {type: integer}
@@ -2759,7 +2775,7 @@ components:
     CheckTally:
       type: object
       required:
-        [confirmed, wrong, differs, varies, unchecked, obstacles, confirmed_core_us,
+        [confirmed, partly, wrong, differs, varies, unchecked, obstacles, confirmed_core_us,
          replica_core_us]
       properties:
         node: {type: string}
@@ -2767,6 +2783,7 @@ components:
         program: {type: string}
         user: {type: string}
         confirmed: {type: integer}
+        partly: {type: integer}
         wrong: {type: integer}
         differs: {type: integer}
         varies: {type: integer}

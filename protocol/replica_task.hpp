@@ -16,6 +16,7 @@
 #include "core/time.hpp"
 #include "isolation/native/changes.hpp"
 #include "isolation/native/view.hpp"
+#include "isolation/readings/record_format.hpp"
 #include "isolation/sandbox/software_directory.hpp"
 #include "verify/attest/statement.hpp"
 
@@ -71,8 +72,9 @@ struct TaskLimits {
 /// What a native replica needs besides.
 struct NativeTask {
   isolation::native::View view;
-  isolation::native::ComparedChanges compared;  ///< only with a snapshot
-  bool distorts_clock = false;                  ///< nodes of release 0.3 ignore it
+  isolation::native::ComparedChanges compared;      ///< only with a snapshot
+  std::optional<isolation::readings::Mode> mode{};  ///< none: it runs untouched
+  std::uint32_t replayed = 0;                       ///< the replica whose record an experiment uses
   friend bool operator==(const NativeTask&, const NativeTask&) = default;
 };
 

@@ -76,8 +76,11 @@ void fields(JsonRecord& json, NativeTask& native) {
     if (part.is_reading() && parsed) native.view = *parsed;
     part.list("outputs", native.compared.outputs, output_fields);
     part.field("sorts_printed", native.compared.sorts_printed);
-    if (part.has("distorts_clock", native.distorts_clock))
-      part.field("distorts_clock", native.distorts_clock);
+    if (part.has("mode", native.mode.has_value())) {
+      if (part.is_reading()) native.mode.emplace();
+      part.choice("mode", *native.mode, isolation::readings::mode_names);
+      part.field("replayed", native.replayed);
+    }
     if (part.has("caches", !native.compared.caches.empty())) {
       part.field("caches", native.compared.caches);
     }

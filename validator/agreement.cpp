@@ -142,8 +142,8 @@ std::size_t medoid(std::span<const Vote> votes, const Equality& equality, Result
     for (ResultMask rest = members; rest != 0; rest &= rest - 1) {
       farthest = std::max(farthest, equality.distance(index, lowest(rest)));
     }
-    return std::tuple(votes[index].is_tie_break, farthest, votes[index].digest,
-                      votes[index].replica);
+    return std::tuple(votes[index].is_tie_break, votes[index].is_recorded, farthest,
+                      votes[index].digest, votes[index].replica);
   };
   std::size_t best = lowest(members);
   for (ResultMask rest = members & (members - 1); rest != 0; rest &= rest - 1) {

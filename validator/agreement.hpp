@@ -35,6 +35,7 @@ struct Vote {
   std::uint32_t checks = 0;  ///< checked results of the node, for credibility
   bool newcomer = false;
   bool is_tie_break = false;  ///< it has a vote only beside an equal result, which is preferred
+  bool is_recorded = false;   ///< an equal result is preferred
   std::uint32_t entry = 0;    ///< index in the job's list of replicas
 };
 

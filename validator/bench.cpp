@@ -61,8 +61,7 @@ void ValidatorState::fail_or_arbitrate(JobSlot slot, FailedBecause why) {
   const bool blames_job = why == FailedBecause::poison || why == FailedBecause::too_many_errors ||
                           (why == FailedBecause::nondeterministic && !is_labelled(job));
   const bool was_tried = std::any_of(job.replicas.begin(), job.replicas.end(), [](const auto& one) {
-    return one.trusted && !has_distorted_clock(one.purpose) &&
-           one.state != ReplicaState::not_needed;
+    return one.trusted && !is_experiment(one.purpose) && one.state != ReplicaState::not_needed;
   });
   const bool may_try = config.features().arbitrates_failures() && attributes(job) &&
                        has_arbiter(job) && !job.reopened;

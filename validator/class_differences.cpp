@@ -14,7 +14,7 @@ constexpr std::size_t most_left_out = 256;
 
 bool is_evidence(const ReplicaRecord& replica) {
   return replica.has_result && replica.ground != Ground::expelled &&
-         replica.purpose != Purpose::rerun && !has_distorted_clock(replica.purpose);
+         replica.purpose != Purpose::rerun && !is_experiment(replica.purpose);
 }
 
 void mark_as_apart(JobRecord& job, std::size_t a, std::size_t b) {

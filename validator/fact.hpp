@@ -133,8 +133,10 @@ struct ResultReported {
   core::ReplicaId replica;
   core::Digest digest;
   std::span<const Comparison> comparisons = {};
-  bool is_known_answer = false;  ///< of a control job: the result is the expected one
-  bool wants_tie_break = false;  ///< results differ, and a distorted clock may explain that
+  bool is_known_answer = false;   ///< of a control job: the result is the expected one
+  bool wants_tie_break = false;   ///< results differ, and an experiment may explain that
+  bool wants_experiment = false;  ///< with that: the experiments so far do not suffice
+  bool is_recorded = false;       ///< its clock was recorded, so an equal result is preferred
 };
 
 enum class FailureKind : std::uint8_t {

@@ -252,6 +252,8 @@ void ValidatorState::on(const ResultReported& fact) {
   replica->has_result = true;
   job.has_known_answer = fact.is_known_answer;
   job.wants_tie_break = fact.wants_tie_break;
+  job.wants_experiment = fact.wants_experiment;
+  replica->is_recorded = fact.is_recorded;
   replica->digest = fact.digest;
   replica->order = ++job.results;
   if (replica->state != ReplicaState::not_needed) replica->state = ReplicaState::revealed;
@@ -294,7 +296,7 @@ void ValidatorState::on(const ReplicaFailed& fact) {
   if (replica->state == ReplicaState::not_needed) return;
   if (fact.timed_out && config.features().measures_speeds() && !job.control_of) {
     replica->struck = true;  // it lowers the node's measured speed instead
-  } else if (fact.how != FailureKind::error || !has_distorted_clock(replica->purpose)) {
+  } else if (fact.how != FailureKind::error || !is_experiment(replica->purpose)) {
     // A distorted clock may break a program on a healthy node.
     for_each_machine(*replica,
                      [&](MachineRecord& machine, NodeSlot) { note_error(job, machine, fact.how); });

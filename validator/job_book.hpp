@@ -49,6 +49,7 @@ struct ReplicaRecord {
   bool machines_repeat = false;  ///< several of its nodes are names of one machine
   bool kept_off = false;         ///< was asked for away from nodes that are kept off its submitter
   bool may_repeat = false;       ///< see `ReplicaFailed`
+  bool is_recorded = false;      ///< see `ResultReported`
   Aside aside = Aside::no;
   std::uint8_t reviews = 0;         ///< while it waited, see `ClassPairing::review_confined`
   core::HostClassId host_class;     ///< when it was placed: a node can claim another at any time
@@ -147,6 +148,7 @@ struct JobRecord {
   bool mixes_classes = false;                   ///< no host class can supply a quorum
   bool confirmed_within_rounding = false;       ///< by a trusted node of another class
   bool wants_tie_break = false;                 ///< as its latest result was reported
+  bool wants_experiment = false;                ///< likewise
   core::Time last_start{};                      ///< of a replica
 
   [[nodiscard]] bool asks_for_class() const { return rules.host_class != HostClassRule::none; }

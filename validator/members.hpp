@@ -14,7 +14,7 @@ NEXA_MEMBERS(validator::ReplicaRecord, state, purpose, ground, placed, ended, ha
              judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
              min_trust, machines_repeat, weight, checks, against, node, more_nodes, deadline,
              digest, kept_off, symptom, aside, reviews, host_class, class_is_exhausted, confined_to,
-             may_repeat, repeats_at);
+             may_repeat, repeats_at, is_recorded);
 NEXA_MEMBERS(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged, is_far);
 NEXA_MEMBERS(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
              replicas, rules, value, comparator, job_class, replicated, drawn, cross_checked,
@@ -23,6 +23,6 @@ NEXA_MEMBERS(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed
              results, arbiter_failures, errors, error_run, error_nodes, host_class, draw, pairs,
              submitter, program, control_of, has_known_answer, audited, may_use_kept_off,
              audit_requested, pairing, mixes_classes, confirmed_within_rounding, wants_tie_break,
-             last_start);
+             last_start, wants_experiment);
 
 }  // namespace nexa::core

@@ -166,7 +166,7 @@ std::optional<core::HostClassId> ClassPairing::confine(JobRecord& job, SendRepli
                                                        bool is_vote) {
   if (wish.only_node) return std::nullopt;
   if (wish.purpose == Purpose::cross_class ||
-      (job.cross_mismatch && !is_vote && !has_distorted_clock(wish.purpose))) {
+      (job.cross_mismatch && !is_vote && !is_experiment(wish.purpose))) {
     wish.other_than = job.host_class;
     avoid_classes(wish, [&](auto one) {
       return state_.classes.are_alike(one, job.host_class, job.pairing) ||
@@ -174,8 +174,7 @@ std::optional<core::HostClassId> ClassPairing::confine(JobRecord& job, SendRepli
     });
     return wish.purpose == Purpose::cross_class ? std::optional(job.host_class) : std::nullopt;
   }
-  const bool is_check =
-      is_vote ? wish.purpose == Purpose::audit : !has_distorted_clock(wish.purpose);
+  const bool is_check = is_vote ? wish.purpose == Purpose::audit : !is_experiment(wish.purpose);
   const ReplicaRecord* anchor = anchor_of(job);
   if (is_check && anchor != nullptr && !diverges(job) &&
       !(is_vote && state_.differences.checks_itself(job, state_.class_of(*anchor)))) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 namespace nexa::validator {
@@ -16,12 +17,14 @@ enum class Purpose : std::uint8_t {
   cross_class,    ///< does another host class get the same?
   rerun,          ///< the same node again: does it agree with itself?
   control,        ///< a job with a known answer tests the node
-  tie_break,      ///< a distorted clock shows which differences between results count
-  experiment,     ///< the same without a vote, on any node, if no unused one is left
+  tie_break,      ///< the first experiment, which shows which differences between results count
+  experiment,     ///< a further one, or the first if no unused node is left; it has no vote
 };
 
+inline constexpr std::size_t most_experiments = 4;  ///< for one job or check
+
 /// The result of such a replica is never canonical, and its node is never outvoted.
-constexpr bool has_distorted_clock(Purpose purpose) {
+constexpr bool is_experiment(Purpose purpose) {
   return purpose == Purpose::tie_break || purpose == Purpose::experiment;
 }
 

@@ -97,6 +97,7 @@ Case ValidatorState::gather(const JobRecord& job, bool with_judges) {
                             .checks = replica.checks,
                             .newcomer = replica.newcomer,
                             .is_tie_break = replica.purpose == Purpose::tie_break,
+                            .is_recorded = replica.is_recorded,
                             .entry = static_cast<std::uint32_t>(index)});
   };
   for (std::size_t order = 1; order <= job.results; ++order) {

@@ -148,12 +148,17 @@ bool ValidatorState::awaits_tie_break(JobSlot slot) {
   const JobRecord& job = jobs[slot];
   if (job.reopened) return false;
   int attempts = 0;
+  std::size_t results = 0;
   Purpose next = Purpose::tie_break;
   for (const ReplicaRecord& replica : job.replicas) {
     // A result that is about to be opened may make it unnecessary.
     if (!replica.ended && replica.state == ReplicaState::committed) return true;
-    if (!has_distorted_clock(replica.purpose)) continue;
+    if (!is_experiment(replica.purpose)) continue;
     if (!replica.ended) return true;
+    if (replica.has_result && job.wants_experiment && ++results < most_experiments) {
+      next = Purpose::experiment;
+      continue;
+    }
     if (replica.state != ReplicaState::not_needed || ++attempts == most_attempts) return false;
     if (!replica.placed) next = Purpose::experiment;
   }

@@ -37,7 +37,7 @@ ReplicaVerdict verdict_of(const JobRecord& job, std::size_t index) {
 Finding ValidatorState::finding_of(const JobRecord& job, std::size_t index, const Case& results,
                                    const Settlement& how) const {
   const Vote& canonical = results.votes[how.canonical];
-  if (has_distorted_clock(job.replicas[index].purpose)) {
+  if (is_experiment(job.replicas[index].purpose)) {
     return equal(job, index, canonical.entry)
                ? Finding{ReplicaState::valid, Ground::agrees, canonical.replica}
                : Finding{ReplicaState::inconclusive, Ground::undecided, canonical.replica};
@@ -350,9 +350,8 @@ void ValidatorState::judge_late_results(JobSlot slot) {
     if (replica.state != ReplicaState::not_needed || job.failed) continue;
     const std::size_t canonical = job.canonical.value - 1;
     const bool right = equal(job, i, canonical);
-    const bool proves =
-        right || (replica.purpose != Purpose::cross_class &&
-                  !has_distorted_clock(replica.purpose) && !is_excused(job, replica));
+    const bool proves = right || (replica.purpose != Purpose::cross_class &&
+                                  !is_experiment(replica.purpose) && !is_excused(job, replica));
     replica.state =
         right ? ReplicaState::valid : (proves ? ReplicaState::invalid : ReplicaState::inconclusive);
     replica.ground = right ? Ground::agrees : (proves ? Ground::disagrees : Ground::undecided);

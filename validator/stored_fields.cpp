@@ -120,7 +120,7 @@ NEXA_STORED_BY_HAND(validator::Suspicion) {
 
 NEXA_STORED(validator::checks::Finding, has_run, matches_job, matches_first, obstacle,
             may_be_harmless, shares_files, is_on_like_node, has_unknown_order, experiment,
-            may_be_chance, is_on_first_nodes);
+            may_be_chance, is_on_first_nodes, is_partial);
 NEXA_STORED(validator::checks::FamilyRecord, confirmed_run, has_varied, fruitless_run, last_loser,
             last_seen, clean_run, common_losers);
 NEXA_STORED(validator::checks::NodeRecord, recent, watched, wrong_in, wrong_family, wrong_since,

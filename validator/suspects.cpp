@@ -134,8 +134,7 @@ void ValidatorState::attribute_failures(JobSlot slot) {
     const bool failed = replica.state == ReplicaState::error ||
                         replica.state == ReplicaState::no_reply ||
                         replica.state == ReplicaState::too_late;
-    if (!failed || has_distorted_clock(replica.purpose) || std::exchange(replica.struck, true))
-      continue;
+    if (!failed || is_experiment(replica.purpose) || std::exchange(replica.struck, true)) continue;
     for_each_machine(replica, [&](MachineRecord& machine, NodeSlot node) {
       if (machine.expelled || is_kept_off(machine.suspicion, job.submitter)) return;
       if (families.budget_of(job.submitter) <= config.check_budget / 2) return;

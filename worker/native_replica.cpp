@@ -21,11 +21,14 @@
 #include "isolation/native/live_log.hpp"
 #include "isolation/native/monitor/large_inputs.hpp"
 #include "isolation/native/monitor/viewed_path.hpp"
+#include "isolation/native/mount_table.hpp"
 #include "isolation/native/records.hpp"
 #include "isolation/native/script_text.hpp"
 #include "isolation/native/snapshot.hpp"
+#include "isolation/observe/scratch_results.hpp"
 #include "isolation/sandbox/job_defaults.hpp"
 #include "isolation/sandbox/job_log.hpp"
+#include "protocol/node_files.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/native_queries.hpp"
 #include "worker/native_script.hpp"
@@ -84,6 +87,7 @@ class NativeReplica {
                                       .usage = outcome->usage};
     }
     if (outcome->end != isolation::JobEnd::exited || outcome->status != 0) return *outcome;
+    if (view_.has_snapshot) fetch_notes();
     const auto collected = collect(outputs);
     if (collected) return *outcome;
     protocol::ReplicaFailure failure = collected.error().code == core::ErrorCode::not_found
@@ -112,6 +116,11 @@ class NativeReplica {
       prolog_output_ = std::move(*output);
       job_scratch_ = scratch_of_task_prolog(prolog_output_);
     }
+    if (view_.has_snapshot && job_scratch_.empty()) {
+      const auto wider = ask_as(job_.user, [this] { return view_with_tmpdir(); });
+      if (!wider) return wider.error();
+      adopt(*wider);
+    }
     for (int captures = 0;; ++captures) {
       if (auto ready = prepare(); !ready) return ready.error();
       auto outcome = run_native_script(current_run(), cancel_fd);
@@ -128,15 +137,34 @@ class NativeReplica {
         job_scratch_.push_back(*wider);
         continue;
       }
-      const auto view = native::parse_view(wider.value_or(std::string()));
-      if (!view) {
+      if (!adopt(wider.value_or(std::string()))) {
         fetch_logs(*outcome);
         return outcome;
       }
-      view_.directories = view->directories;
-      stages_ = native::stages_of(view_);
       restarted_after_ = current_run().used;
     }
+  }
+
+  /// False if the text is no view.
+  bool adopt(const std::string& text) {
+    const auto view = native::parse_view(text);
+    if (!view) return false;
+    view_.directories = view->directories;
+    stages_ = native::stages_of(view_);
+    return true;
+  }
+
+  /// As the user. What a script leaves in a TMPDIR of the user's outlasts a plain job.
+  [[nodiscard]] Result<std::string> view_with_tmpdir() const {
+    const std::string path = isolation::observe::lasting_tmpdir(
+        stage().directory(), read_variables(stage().environment())["TMPDIR"]);
+    if (path.empty() || view_.has_copy_of(path) ||
+        native::is_on_own_disk(path, stage().directory()))
+      return std::string();
+    const auto wider =
+        native::capture_directory(view_, declared_, {native::Refusal::Kind::write, path + "/."});
+    if (!wider) return wider.error();
+    return to_text(*wider);
   }
 
   /// As the user. Returns the text of the view or the path of a `JobScratch` for another run, or
@@ -224,7 +252,7 @@ class NativeReplica {
       captured += (captured.empty() ? "" : ",") + directory;
     }
     if (!is_written) return base::system_error("write to", stage().replica(replica), errno);
-    if (!captured.empty()) {
+    if (restarted_after_ != core::Duration{} && !captured.empty()) {
       native::append_record(
           stage().notes(replica),
           "the replicas started the script again after " +
@@ -260,11 +288,9 @@ class NativeReplica {
         if (auto done = write_records(); !done) return done;
       }
       if (auto done = copy_inputs(native::descriptor_path(inputs)); !done) return done;
-      if (task_.native->distorts_clock) {
-        const auto recording = recording_of(view_, job_.node_names(task_.node_name));
-        if (auto done = recording.prepare(isolation::readings::Mode::distort, {}); !done)
-          return done;
-      }
+      if (auto done = prepare_recording(view_, *task_.native, job_.node_names(task_.node_name));
+          !done)
+        return done;
       return view_.has_snapshot ? provide_wrappers() : Result<void>();
     });
   }
@@ -319,6 +345,17 @@ class NativeReplica {
     tail.erase(0, tail.rfind('\n') + 1);
     outcome.last_words =
         base::plain_line(tail.substr(0, longest_line)) + (tail.size() > longest_line ? "…" : "");
+  }
+
+  void fetch_notes() const {
+    const base::FileDescriptor to(::open(folder_.file(protocol::run_notes_file).c_str(),
+                                         O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    static_cast<void>(run_as(job_.user, [&] {
+                        base::write_all(to.get(), finish_recording(view_, *task_.native,
+                                                                   job_.node_names(task_.node_name),
+                                                                   job_.scratch));
+                        return Result<void>();
+                      }).has_value());
   }
 
   Result<void> collect(const std::string& outputs) const {

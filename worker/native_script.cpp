@@ -14,6 +14,8 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "base/os/portable.hpp"
@@ -158,11 +160,15 @@ class NativeScript {
     apply_task_prolog(run_.prolog_output, exported);
     const std::string temporary = exported["TMPDIR"];
     Variables variables = script_environment(std::move(exported), run_.job, run_.task);
+    std::error_code ignored;
+    if (run_.view.has_snapshot &&
+        run_.view.has_copy_of(std::filesystem::canonical(temporary, ignored).native()))
+      variables["TMPDIR"] = temporary;
     for (const std::string& directory : job_scratch_) {
       if (native::is_within(temporary, directory) && ::access(temporary.c_str(), W_OK) == 0)
         variables["TMPDIR"] = temporary;
     }
-    if (run_.task.native && run_.task.native->distorts_clock) {
+    if (run_.task.native && run_.task.native->mode) {
       variables["LD_PRELOAD"] = isolation::readings::with_library(
           variables["LD_PRELOAD"],
           isolation::readings::directory_beside(std::string(native::input_path) + '/'));

@@ -12,9 +12,7 @@
 #include <cerrno>
 #include <climits>
 #include <cstdlib>
-#include <filesystem>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -188,9 +186,6 @@ Variables script_environment(Variables exported, const ReplicaJob& job,
   }
   // Any other directory is read-only, or does not exist in the private /tmp.
   const std::string& temporary = variables["TMPDIR"];
-  std::error_code ignored;
-  if (view.is_check() && view.has_copy_of(std::filesystem::canonical(temporary, ignored).native()))
-    return variables;
   if (temporary != "/var/tmp" && temporary != "/dev/shm") variables["TMPDIR"] = "/tmp";
   return variables;
 }

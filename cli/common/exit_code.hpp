@@ -10,6 +10,7 @@ enum ExitCode : int {
   exit_impossible = 3,     ///< valid, but impossible on this cluster
   exit_refused = 4,        ///< refused by a policy
   exit_unreachable = 5,    ///< the daemon or Slurm cannot be reached
+  exit_partly = 6,         ///< no result is wrong, but some values are unverified
   exit_internal = 70,      ///< a defect of the program
   exit_interrupted = 130,  ///< SIGINT; partial results are kept
   exit_terminated = 143,   ///< SIGTERM; partial results are kept

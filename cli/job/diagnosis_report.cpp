@@ -193,9 +193,17 @@ std::string disputed_text(const Answered& verdict) {
 std::string native_text(const Answered& native) {
   if (!native.is_object()) return "";
   std::vector<std::string> files = texts_in(native, "files");
-  const auto count = static_cast<std::size_t>(number_in(native, "file_count").value_or(0));
-  std::string text = files.empty() ? base::labelled_line("verified", "only the exit status")
-                                   : names_line("verified", files, count);
+  auto count = static_cast<std::size_t>(number_in(native, "file_count").value_or(0));
+  for (const Answered& row : rows_in(native, "unverified"))
+    count -= std::erase(files, text_in(row, "name"));
+  const bool is_partial = native.contains("unverified");
+  // A list that is cut short does not show which files are whole.
+  if (number_in(native, "unverified_count") > std::ssize(rows_in(native, "unverified")))
+    files.clear();
+  std::string text = !files.empty()
+                         ? names_line("verified", files, is_partial ? files.size() : count)
+                     : is_partial ? ""
+                                  : base::labelled_line("verified", "only the exit status");
   const Answered& printed = member(native, "stdout");
   if (!printed.is_object()) return text;
   const char* const part = flag_in(printed, "truncated") ? " in its first and last 8 MiB" : "";
@@ -321,18 +329,21 @@ std::string replica_outputs_text(const Answered& verdict) {
 
 std::string unverified_text(const Answered& verdict, bool has_lines) {
   std::string text;
+  const Answered& native = member(verdict, "native");
   for (const Answered& part : rows_in(verdict, "unverified")) {
+    // The lists of `native` name these files.
+    if (text_in(part, "path") == "*" && native.contains("unverified")) continue;
     text += base::labelled_line(text.empty() ? "not verified" : "",
                                 (cell(part, "path") == "." ? "other files" : cell(part, "path")) +
                                     ": " + cell(part, "part"));
   }
   if (lacks_comparison(verdict)) return text;
-  const Answered& native = member(verdict, "native");
-  return native_text(native) + excused_text(native, has_lines) + text;
+  return disputed_values_text(native, "outvoted") + unverified_values_text(native) +
+         native_text(native) + excused_text(native, has_lines) + text;
 }
 
 std::string warnings_text(const Answered& verdict) {
-  std::string text = disputed_text(verdict);
+  std::string text = member(verdict, "native").contains("disputed") ? "" : disputed_text(verdict);
   for (const Answered& warning : rows_in(verdict, "warnings")) {
     text += fmt::format("warning: job {}: {}\n     = help: {}\n", cell(verdict, "job"),
                         cell(warning, "message"), cell(warning, "hint"));

@@ -10,4 +10,10 @@ namespace nexa::cli {
 /// quotes a line for each excuse, and otherwise only those that vary for an unknown cause.
 std::string excused_text(const Answered& details, bool has_lines = true);
 
+/// Its list `unverified`.
+std::string unverified_values_text(const Answered& details);
+
+/// Its list `disputed`. `loser` says whose lines it quotes.
+std::string disputed_values_text(const Answered& details, const std::string& loser);
+
 }  // namespace nexa::cli

@@ -88,6 +88,7 @@ std::string verdict_line(const Answered& verdict) {
   if (text_in(verdict, "outcome") == "accepted" && lacks_comparison(verdict)) {
     return text + ", not verified\n";
   }
+  if (member(verdict, "native").contains("unverified")) text += ", partly verified";
   if (flag_in(verdict, "confirmed")) text += ", confirmed by a trusted node";
   return text + '\n';
 }

@@ -241,14 +241,21 @@ core::Result<Answered> ask_for_repeats(protocol::Client& client, const CheckArgu
   return member(asked->result, "checks");
 }
 
-/// The job is confirmed, and none of the repeats with these numbers has another result.
-bool is_confirmed(const Answered& row, const Answered& new_repeats, bool has_waited) {
+/// Only the repeats with the numbers `new_repeats` count.
+int exit_code_of_checks(const Answered& rows, const Answered& new_repeats, bool has_waited) {
   const auto is_good = [&](const Answered& repeat) {
     return std::ranges::count(new_repeats, member(repeat, "check")) == 0 || !has_waited ||
            text_in(repeat, "outcome") == "same";
   };
-  return text_in(row, "outcome") == "confirmed" &&
-         std::ranges::all_of(rows_in(row, "repeats"), is_good);
+  int code = exit_done;
+  for (const Answered& row : rows) {
+    const std::string outcome = text_in(row, "outcome");
+    if ((outcome != "confirmed" && outcome != "partly") ||
+        !std::ranges::all_of(rows_in(row, "repeats"), is_good))
+      return exit_failed;
+    if (outcome == "partly") code = exit_partly;
+  }
+  return code;
 }
 
 int show_checks(const CheckArguments& given, const GlobalOptions& options) {
@@ -292,11 +299,8 @@ int show_checks(const CheckArguments& given, const GlobalOptions& options) {
       !saved)
     return report_call_error(saved.error(), options);
   const int code = print_answer(question, *answer, options);
-  const Answered& rows = member(*answer, "checks");
-  return std::all_of(rows.begin(), rows.end(),
-                     [&](const Answered& row) { return is_confirmed(row, *repeats, given.wait); })
-             ? code
-             : exit_failed;
+  return code != exit_done ? code
+                           : exit_code_of_checks(member(*answer, "checks"), *repeats, given.wait);
 }
 
 }  // namespace
@@ -305,8 +309,10 @@ void add_check_command(CLI::App& root, CommandContext& context) {
   CLI::App* command = add_command(
       root, "check", "Show whether a Slurm job's result was confirmed",
       "For jobs of 'sbatch --nexa-check', and those that the site has sampled. The outcome is\n"
-      "confirmed, wrong, differs, varies, unchecked or pending. The exit code is 0 only if every\n"
-      "job and task is confirmed. Without a job, it lists your latest checks.\n\n"
+      "confirmed, partly, wrong, differs, varies, unchecked or pending. The exit code is 0 if "
+      "every\n"
+      "job and task is confirmed, 6 if some are only partly confirmed, and otherwise 1. Without a\n"
+      "job, it lists your latest checks.\n\n"
       "Examples:\n"
       "  nexa check 1234 --wait\n"
       "  nexa check 1234 --repeat-on n03,n17 --wait");

@@ -33,9 +33,11 @@ std::string details_text(const Answered& check) {
   Answered diagnosis = member(details, "diagnosis");
   // A tolerance that hides a wrong result is no remedy.
   if (outcome == "wrong" && diagnosis.is_object()) diagnosis.erase("suggestion");
+  const std::string disputed = disputed_values_text(details, "the job");
   std::string text = diagnosis.is_object()
                          ? diagnosis_text(Answered{{"diagnosis", diagnosis}}, SubmittedBy::sbatch)
-                         : listed_files("differs", details, "differing");
+                     : disputed.empty() ? listed_files("differs", details, "differing")
+                                        : "";
   for (std::size_t at = 0; (at = text.find("  replica 0: ", at)) != std::string::npos;)
     text.replace(at, 13, "  the job:   ");
   for (std::size_t at = 0;
@@ -43,6 +45,7 @@ std::string details_text(const Answered& check) {
     const std::size_t begin = text.rfind('\n', at) + 1;
     text.erase(begin, text.find('\n', at) + 1 - begin);
   }
+  text = disputed + text + unverified_values_text(details);
   // A node of release 0.3 lists only files.
   text += details.contains("excused") ? excused_text(details)
                                       : listed_files("masked", details, "masked");
@@ -75,7 +78,8 @@ std::string repeats_text(const Answered& checks, const GlobalOptions& options) {
 }
 
 std::vector<std::string> with_tally(std::vector<std::string> cells, const Answered& row) {
-  for (const char* const outcome : {"confirmed", "wrong", "differs", "varies", "unchecked"})
+  for (const char* const outcome :
+       {"confirmed", "partly", "wrong", "differs", "varies", "unchecked"})
     cells.push_back(cell(row, outcome));
   cells.push_back(fmt::format(
       "{:.1f}", static_cast<double>(number_in(row, "confirmed_core_us").value_or(0)) / 3.6e9));
@@ -89,7 +93,7 @@ std::vector<std::string> with_tally(std::vector<std::string> cells, const Answer
 }
 
 Table tally_table(std::vector<std::string> header) {
-  header.insert(header.end(), {"CONFIRMED", "WRONG", "DIFFERS", "VARIES", "UNCHECKED",
+  header.insert(header.end(), {"CONFIRMED", "PARTLY", "WRONG", "DIFFERS", "VARIES", "UNCHECKED",
                                "CONFIRMED_CORE_H", "UNCHECKED_BECAUSE"});
   return Table(std::move(header));
 }

@@ -50,11 +50,7 @@ std::string print_logs(const Stage& stage, std::uint32_t replica) {
   std::string notes;
   for (const std::string& note : std::set(records.begin(), records.end()))
     notes += shown(note) + '\n';
-  const bool is_monitored = isolation::native::entry_at(stage.refusals(replica)).bytes != 0;
-  if (replica == 0 || is_monitored) return notes;
-  return notes +
-         "warning: the replica ran on a node with nexapod 0.2.0, which does not detect "
-         "writes that fail with 'Read-only file system'; --nexa-writable=PATH allows them\n";
+  return notes;
 }
 
 template <class Names>
@@ -158,14 +154,12 @@ Result<DeliveryReport> deliver_replica(const core::JobDescription& description,
   }
   const auto rules =
       isolation::native::delivery_rules(stages.front(), replica, ".nexapod-" + job.name());
+  const auto delivered = isolation::native::deliver_changes(stages, replica, changes, rules);
+  if (!delivered) return undelivered(delivered.error());
   DeliveryReport report;
-  // The working directory comes last, since workflow engines look there for the job's end.
   for (std::size_t i = stages.size(); i-- > 0;) {
-    const auto delivered =
-        isolation::native::deliver_changes(stages[i], replica, changes[i], rules);
-    if (!delivered) return undelivered(delivered.error());
-    report.notes += delivery_notes(stages[i], *delivered);
-    for (const isolation::native::Conflict& conflict : delivered->conflicts) {
+    report.notes += delivery_notes(stages[i], (*delivered)[i]);
+    for (const isolation::native::Conflict& conflict : (*delivered)[i].conflicts) {
       const std::string name = isolation::native::result_name(
           stages.front(), stages[i], conflict.path.substr(stages[i].directory().size() + 1));
       const bool fails_job =

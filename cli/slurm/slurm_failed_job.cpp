@@ -49,7 +49,8 @@ std::optional<FailedReplica> failed_replica(const core::JobDescription& job, con
       const std::string result = native::result_name(stages.front(), stage, name);
       const bool is_compared = entry.kind != native::FileKind::directory &&
                                native::comparing_rule(job.outputs, result) != nullptr &&
-                               !native::is_bookkeeping(stage.directory(), name, caches);
+                               !native::is_bookkeeping_of(stages.front().directory(),
+                                                          stage.directory() + '/' + name, caches);
       if (is_compared) replica.paths[result] = stage.work(replica.number) + '/' + name;
     }
   }

@@ -37,11 +37,11 @@ core::Result<std::string> reason_to_rerun(const core::JobDescription& descriptio
   const auto stages = native::with_captured(stages_of(description.native), replica);
   const std::string table = native::file_with_repeated_line(stages, replica, description.outputs);
   if (!table.empty()) return "another job had appended the same line to '" + shown(table) + "'";
-  if (!stages.front().is_of_array_task()) return std::string();
-  std::string twice = native::file_made_twice(stages, replica, description.outputs);
+  const bool is_task = stages.front().is_of_array_task();
+  std::string twice = is_task ? native::file_made_twice(stages, replica, description.outputs) : "";
   if (twice.empty()) twice = native::directory_claimed_twice(stages, replica);
   if (!twice.empty()) return "another job had already made '" + shown(twice) + "'";
-  if (!may_be_last_to_rerun(stages.front(), job)) return std::string();
+  if (!is_task || !may_be_last_to_rerun(stages.front(), job)) return std::string();
   const auto logs = own_log_files(job);
   const std::string file = native::file_not_seen(stages, replica, {logs.begin(), logs.end()});
   if (file.empty()) return file;

@@ -125,7 +125,9 @@ Json quorum_json(const JobRecord& job) {
   std::uint32_t agreeing = 0;
   std::uint32_t of = 0;
   for (const ReplicaRecord& replica : job.replicas) {
-    if (!replica.digest && replica.problem.empty()) continue;
+    if ((!replica.digest && replica.problem.empty()) ||
+        replica.purpose == validator::Purpose::experiment)
+      continue;
     ++of;
     agreeing += replica.agrees() ? 1 : 0;
   }

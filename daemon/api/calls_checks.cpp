@@ -24,8 +24,8 @@ const CheckRecord& decisive_run(const CheckedTask& task) {
   const CheckedRuns& runs = task.runs;
   // A repeat on other nodes is one more check. It can refute a confirmation, or make up for none.
   const auto weight = [](const CheckRecord& check) {
-    constexpr std::array rising{Outcome::unchecked, Outcome::confirmed, Outcome::varies,
-                                Outcome::differs, Outcome::wrong};
+    constexpr std::array rising{Outcome::unchecked, Outcome::partly,  Outcome::confirmed,
+                                Outcome::varies,    Outcome::differs, Outcome::wrong};
     return std::ranges::find(rising, check.outcome) - rising.begin();
   };
   const CheckRecord* strongest = &runs.back();
@@ -34,8 +34,8 @@ const CheckRecord& decisive_run(const CheckedTask& task) {
       strongest = &repeat;
   }
   if (strongest->repeat && runs.size() == 1) return *strongest;
-  for (const Outcome outcome :
-       {Outcome::wrong, Outcome::differs, Outcome::pending, Outcome::varies, Outcome::unchecked}) {
+  for (const Outcome outcome : {Outcome::wrong, Outcome::differs, Outcome::pending, Outcome::varies,
+                                Outcome::unchecked, Outcome::partly}) {
     const auto found = std::find_if(runs.rbegin(), runs.rend(),
                                     [&](const CheckRecord& run) { return run.outcome == outcome; });
     if (found != runs.rend()) return *found;
@@ -105,7 +105,7 @@ nlohmann::ordered_json task_row(const Call& call, const CheckedTask& task, bool 
     row["reason"] = "run " + std::to_string(check.job.restart + 1) + " of " +
                     std::to_string(starts) + ": " + row["reason"].get<std::string>();
   }
-  if (check.outcome == Outcome::confirmed && !has_all_runs(runs)) {
+  if (is_reproduced(check.outcome) && !has_all_runs(runs)) {
     row["outcome"] = name_of(Outcome::unchecked);
     row["obstacle"] = name_of(Obstacle::interrupted);
     row["reason"] = "an earlier run was not observed; " + row["reason"].get<std::string>();
@@ -171,6 +171,7 @@ void call_check_list(Call&& call) {
   }
   const auto has_failed = [](const auto& row) {
     return row["outcome"] != name_of(Outcome::confirmed) &&
+           row["outcome"] != name_of(Outcome::partly) &&
            row["outcome"] != name_of(Outcome::unchecked);
   };
   if (is_sample && tasks->size() > 1 && std::none_of(rows.begin(), rows.end(), has_failed)) {

@@ -309,7 +309,6 @@ core::Result<protocol::CheckTask> SlurmChecks::start_on(const core::ReplicaAttem
       .notice = fmt::format("the check of job {0} says '{1}': {2}; see 'nexa check {0}'",
                             check->job.slurm_name(), name_of(check->outcome), check->reason),
       .time_limit = core::seconds(60) * replica_minutes(check->job),
-      .has_experiments = true,
       .is_on_own_nodes = check->wanted->is_on_own_nodes,
       .notes = std::move(notes)};
 }

@@ -212,7 +212,7 @@ void SlurmReplicas::offer(const JobRecord& job, const QueuedReplica& replica) {
     return;
   }
   const auto submission = submission_of(events_.cluster(), gateway_.nodes(), job, replica);
-  if (!submission && replica.purpose == validator::Purpose::tie_break)
+  if (!submission && is_experiment(replica.purpose))
     return refuse(key, "no unused node is up", true);
   // As long as no node takes it, there is nothing that Slurm could do.
   if (!submission) return offer_later(key);

@@ -17,6 +17,7 @@
 #include "base/text/name_list.hpp"
 #include "base/text/values.hpp"
 #include "daemon/backend/slurm_accounting.hpp"
+#include "daemon/state/experiment_plan.hpp"
 #include "formats/slurm/slurm_values.hpp"
 #include "protocol/control_job.hpp"
 
@@ -63,8 +64,13 @@ void remove_taken(NodeRanks& ranks, const Cluster& cluster, const JobRecord& job
   std::set<core::NodeId> taken;
   std::set<core::OwnerId> owners;
   for (const ReplicaRecord& other : job.replicas) {
-    if (!replica.may_share_nodes())
-      taken.insert(other.other_nodes.begin(), other.other_nodes.end());
+    // An experiment on the node of a subject could repeat its fault, which would then look
+    // harmless.
+    if (replica.may_share_nodes() &&
+        (&other == reference_of(job) || !other.digest || is_experiment(other.purpose)))
+      continue;
+    if (replica.may_share_nodes()) taken.insert(other.node);
+    taken.insert(other.other_nodes.begin(), other.other_nodes.end());
   }
   for (const NodeRecord& node : cluster.nodes()) {
     if (!job.control && node.screening.fence.stage == FenceStage::testing) taken.insert(node.id);

@@ -203,6 +203,9 @@ void fields(JsonRecord& json, ResultRevealed& fact) {
   }
   json.field("digest", fact.digest);
   if (json.has("tie_break", fact.wants_tie_break)) json.field("tie_break", fact.wants_tie_break);
+  if (json.has("recorded", fact.is_recorded)) json.field("recorded", fact.is_recorded);
+  if (json.has("experiment", fact.next_experiment != NextExperiment::none))
+    json.choice("experiment", fact.next_experiment, next_experiment_names);
   if (json.has("corrections", !fact.corrections.empty()))
     json.list("corrections", fact.corrections, correction_fields);
   if (!json.has("comparisons", !fact.comparisons.empty())) return;

@@ -34,7 +34,7 @@ void conclude_from_votes(CheckRecord& check, const std::string& chosen) {
 /// For a repeat that was a whole check.
 void conclude_from_ruling(CheckRecord& check, const validator::checks::Ruling& ruling) {
   CheckRepeat& repeat = *check.repeat;
-  const bool is_confirmed = ruling.outcome == validator::checks::Outcome::confirmed;
+  const bool is_confirmed = is_reproduced(ruling.outcome);
   repeat.outcome = ruling.outcome == validator::checks::Outcome::unchecked
                        ? RepeatOutcome::unchecked
                    : is_confirmed && !ruling.first_replica ? RepeatOutcome::same

@@ -62,7 +62,7 @@ std::string reason_for(const CheckRecord& check, const validator::checks::Ruling
   const CheckReplica& last =
       last_where([](const CheckReplica& one) { return one.report.finding.has_run; });
   const std::string own = names_of(check.nodes, nodes);
-  if (ruling.outcome == Outcome::confirmed) {
+  if (is_reproduced(ruling.outcome)) {
     const CheckReplica& agreeing =
         experiment == nullptr ? last : check.replicas.at(ruling.first_replica ? 1 : 0);
     return names_of(agreeing.nodes, nodes) + " reproduced " + last.report.reason +

@@ -131,6 +131,8 @@ struct ResultRevealed {
   bool blameless = false;  ///< not proven since this machine could not look at it
   std::vector<CorrectedComparison> corrections{};
   bool wants_tie_break = false;  ///< see `validator::ResultReported`
+  bool is_recorded = false;      ///< likewise
+  NextExperiment next_experiment = NextExperiment::none;
 };
 
 /// The replica has left its node without a result.

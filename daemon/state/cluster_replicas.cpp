@@ -124,7 +124,7 @@ void Cluster::on(const coordinator::PlaceReplica& place, core::Time now) {
   if (std::exchange(queued.request, place.request) != place.request && !is_first)
     effects_.emplace_back(UnqueueReplica{place.job, place.replica, queued.attempt});
   // Snapshots of release 0.3 lack it, and only these purposes matter here.
-  if (has_distorted_clock(place.purpose)) queued.purpose = place.purpose;
+  if (is_experiment(place.purpose)) queued.purpose = place.purpose;
   queued.avoid.assign(place.avoid.begin(), place.avoid.end());
   if (is_first) {
     queued.since = now;
@@ -307,6 +307,8 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
   replica.phase = ReplicaPhase::ended;
   replica.digest = fact.digest;
   replica.comparisons = fact.comparisons;
+  replica.is_recorded = fact.is_recorded;
+  replica.next_experiment = fact.next_experiment;
   JobRecord& job = jobs_.at(fact.job);
   if (job.purged) purges_.push_back(job.id);
   if (excuses_control(job, replica, now)) {
@@ -319,13 +321,16 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
   std::vector<validator::Comparison> comparisons;
   comparisons.reserve(fact.comparisons.size());
   for (const ResultComparison& one : fact.comparisons) comparisons.push_back(for_validator(one));
-  coordinator_->tell(validator::ResultReported{.job = fact.job,
-                                               .replica = fact.replica,
-                                               .digest = fact.digest,
-                                               .comparisons = comparisons,
-                                               .is_known_answer = is_known_answer,
-                                               .wants_tie_break = fact.wants_tie_break},
-                     now);
+  coordinator_->tell(
+      validator::ResultReported{.job = fact.job,
+                                .replica = fact.replica,
+                                .digest = fact.digest,
+                                .comparisons = comparisons,
+                                .is_known_answer = is_known_answer,
+                                .wants_tie_break = fact.wants_tie_break,
+                                .wants_experiment = fact.next_experiment != NextExperiment::none,
+                                .is_recorded = fact.is_recorded},
+      now);
   return {};
 }
 

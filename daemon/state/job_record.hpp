@@ -48,6 +48,8 @@ struct ReplicaRecord {
   std::uint64_t tick = 0;                   ///< on an agent: see `ReplicaTicked`
   std::optional<core::Digest> word{};
   bool spans_outage = false;  ///< it may have ended long before nexad heard of it
+  bool is_recorded = false;   ///< this and the next are those of `ResultRevealed`
+  NextExperiment next_experiment = NextExperiment::none;
 
   /// Whether it agrees with the canonical result under the job's comparator.
   [[nodiscard]] bool agrees() const {

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "core/ids.hpp"
 
@@ -16,11 +18,17 @@ struct ResultComparison {
   std::string reason;        ///< why not, for a person
   bool is_rounding = false;  ///< they are not equal, but differ only by rounding
   bool is_unjudged = false;  ///< see `validator::Comparison`
-  bool is_partial = false;   ///< a tie-break has left parts of the result uncompared
+  bool is_partial = false;   ///< a file has excuses, or a value is unverified
   friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
 };
 
-/// An earlier comparison that a later result has shown to be too strict.
+/// What a result of a native job needs next, if it differs from another. Each is a `Mode` of the
+/// judge, whose numbers are not stored.
+enum class NextExperiment : std::uint8_t { none, shift, distort, distort_again };
+inline constexpr std::array<std::string_view, 4> next_experiment_names{"none", "shift", "distort",
+                                                                       "distort_again"};
+
+/// An earlier comparison that a later result has changed.
 struct CorrectedComparison {
   core::ReplicaId replica;
   ResultComparison comparison;

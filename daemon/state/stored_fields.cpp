@@ -38,7 +38,7 @@ NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status
             may_repeat);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
             left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
-            other_nodes, tick, word, spans_outage);
+            other_nodes, tick, word, spans_outage, is_recorded, next_experiment);
 NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
             other_nodes, purpose);
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason,

@@ -42,7 +42,7 @@ std::string CheckFiles::lessons(const protocol::ObservedJob& job) const {
   return directory_ + "/families/" + std::to_string(job.uid) + '-' + std::to_string(job.family);
 }
 
-std::string CheckFiles::tie_break_lessons(const std::string& user, std::uint64_t program) const {
+std::string CheckFiles::verified_lessons(const std::string& user, std::uint64_t program) const {
   return directory_ + "/families/verified-" + core::to_hex(core::bytes_of(user)) + '-' +
          std::to_string(program);
 }

@@ -30,8 +30,8 @@ class CheckFiles {
     return of_day(job, part) + ".json";
   }
   [[nodiscard]] std::string lessons(const protocol::ObservedJob& job) const;
-  /// The same for a family of verified jobs. Checks do not use this weaker evidence.
-  [[nodiscard]] std::string tie_break_lessons(const std::string& user, std::uint64_t program) const;
+  /// The same for a family of verified jobs.
+  [[nodiscard]] std::string verified_lessons(const std::string& user, std::uint64_t program) const;
   /// Adds that file to the job's blobs, and returns its digest; empty if there is none.
   [[nodiscard]] std::string provide_lessons(const protocol::ObservedJob& job) const;
   /// A digest follows.

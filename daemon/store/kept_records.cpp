@@ -43,9 +43,8 @@ void KeptRecords::load() {
 }
 
 void KeptRecords::keep(const CheckRecord& check, const formats::CheckSettings& settings) {
-  const bool has_loser =
-      check.is_outvoted() || (check.outcome == validator::checks::Outcome::confirmed &&
-                              !check.matches_job(check.replicas.front()));
+  const bool has_loser = check.is_outvoted() || (is_reproduced(check.outcome) &&
+                                                 !check.matches_job(check.replicas.front()));
   const bool is_wanted = check.repeat ? has_loser && check.is_independent_repeat()
                                       : has_loser || !check.job.is_drawn();
   std::error_code error;

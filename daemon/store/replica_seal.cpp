@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <ranges>
 #include <vector>
@@ -55,10 +56,12 @@ bool matches_seal(const std::string& directory) {
 
 bool log_matches_seal(const std::string& directory) {
   const auto text = read_checked_file(directory + '/' + seal_file, 4096);
-  const auto digest = base::sha256_file(directory + "/stdout");
-  if (!text || !digest)
-    return (text ? digest.error() : text.error()).code == core::ErrorCode::not_found;
-  return text->contains(core::to_hex(*digest) + " stdout\n");
+  if (!text) return text.error().code == core::ErrorCode::not_found;
+  return std::ranges::all_of(std::array{"stdout", "stderr", "run-notes"}, [&](const char* name) {
+    const auto digest = base::sha256_file(directory + '/' + name);
+    return digest ? text->contains(core::to_hex(*digest) + ' ' + name + '\n')
+                  : digest.error().code == core::ErrorCode::not_found;
+  });
 }
 
 core::Result<core::Digest> digest_of_outputs(const std::string& directory) {

@@ -20,8 +20,8 @@ inline constexpr const char* seal_file = "checksums";
 /// A checked file that the examiner writes later.
 inline constexpr const char* findings_file = "findings.json";
 /// Those of a replica's directory that are read after it has ended, besides `outputs/`.
-inline constexpr std::array sealed_files{"commit.json", "reveal.json", "failed.json",
-                                         "stdout",      "stderr",      "log.json"};
+inline constexpr std::array sealed_files{"commit.json", "reveal.json", "failed.json", "stdout",
+                                         "stderr",      "log.json",    "run-notes"};
 
 /// By the names in `sealed_files`, and `outputs`. Empty if the replica has no seal, because its
 /// executor was killed or an earlier release has stored it.
@@ -35,7 +35,7 @@ core::Result<ReplicaSeal> parse_seal(std::string_view bytes, const std::string& 
 
 /// Whether the files of a directory that has not been purged match its seal, if it has one.
 [[nodiscard]] bool matches_seal(const std::string& directory);
-/// The same for its standard output alone, which may have been purged.
+/// The same for its logs and notes alone, which may have been purged.
 [[nodiscard]] bool log_matches_seal(const std::string& directory);
 
 /// The digest that a seal has for a directory of outputs. Errors: those of `base::hash_tree`.

@@ -31,8 +31,7 @@ std::uint32_t count_confirmations(const JobRecord& job, const ReplicaRecord& res
   std::vector<const ReplicaRecord*> apart{&result};
   for (const ReplicaRecord& other : job.replicas) {
     // A tie-break confirms only what the others dispute.
-    if (has_distorted_clock(other.purpose) &&
-        apart.size() >= std::max(2U, job.plan.rules.min_quorum))
+    if (is_experiment(other.purpose) && apart.size() >= std::max(2U, job.plan.rules.min_quorum))
       continue;
     if (other.agrees() && std::all_of(apart.begin(), apart.end(), [&](const ReplicaRecord* one) {
           return are_independent(*one, other);
@@ -53,7 +52,7 @@ bool was_found_equal(const ReplicaRecord& a, const ReplicaRecord& b) {
 bool is_contradicted(const JobRecord& job, const ReplicaRecord& result) {
   return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& other) {
     const bool is_evidence = other.digest && other.purpose != validator::Purpose::rerun &&
-                             !has_distorted_clock(other.purpose) &&
+                             !is_experiment(other.purpose) &&
                              other.verdict.state != validator::ReplicaState::invalid &&
                              !differs_harmlessly(other.verdict.ground) &&
                              other.verdict.ground != validator::Ground::expelled;

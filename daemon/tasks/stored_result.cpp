@@ -26,7 +26,7 @@ StoredResult StoredResult::of_verdict(const EventSink& events, const JobRecord& 
   const ReplicaRecord& canonical = *job.find(job.canonical());
   StoredResult stored = of_replica(events, job, canonical);
   for (const ReplicaRecord& other : job.replicas) {
-    if (&other == &canonical || !other.digest || has_distorted_clock(other.purpose)) continue;
+    if (&other == &canonical || !other.digest || is_experiment(other.purpose)) continue;
     if (other.digest != canonical.digest && (!other.agrees() || fallback == Fallback::identical)) {
       continue;
     }

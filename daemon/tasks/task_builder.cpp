@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/tree/output_tree.hpp"
+#include "daemon/state/experiment_plan.hpp"
 #include "daemon/state/job_plan.hpp"
 #include "daemon/store/environment_files.hpp"
 #include "daemon/tasks/changed_rules.hpp"
@@ -67,7 +68,10 @@ void make_native(const JobRecord& job, const ReplicaRecord& replica, protocol::R
     return;
   }
   added.compared = {job.description.outputs, job.description.resources.task_count() > 1};
-  added.distorts_clock = has_distorted_clock(replica.purpose);
+  added.mode = mode_of(job, replica);
+  if (const ReplicaRecord* const reference = reference_of(job);
+      reference != nullptr && is_experiment(replica.purpose))
+    added.replayed = reference->replica.value;
   task.outputs = {{.path = ".", .optional = true}};
 }
 
@@ -78,6 +82,17 @@ const JobRecord* source_of_run(const EventSink& events, const JobRecord& job) {
 }
 
 }  // namespace
+
+std::optional<isolation::readings::Mode> mode_of(const JobRecord& job,
+                                                 const ReplicaRecord& replica) {
+  using enum isolation::readings::Mode;
+  if (runs_recorded(job, replica)) return record;
+  if (!is_experiment(replica.purpose)) return std::nullopt;
+  const NextExperiment wanted = experiment_of(job, replica);
+  return wanted == NextExperiment::distort         ? distort
+         : wanted == NextExperiment::distort_again ? distort_again
+                                                   : shift;
+}
 
 core::Result<Variables> environment_of_run(const EventSink& events, const JobRecord& job) {
   const JobRecord* const source = source_of_run(events, job);

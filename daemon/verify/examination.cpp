@@ -126,7 +126,7 @@ Result<void> verify_compared_files(const Examination& wanted) {
       return damaged("the result of replica " + std::to_string(earlier.replica.value));
   }
   if (wanted.hosts.empty() || log_matches_seal(wanted.folder)) return {};
-  return damaged("its standard output");
+  return damaged("its logs");
 }
 
 Examined unproven(std::string problem) {
@@ -179,7 +179,8 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
     if (auto done = judge_native_result(wanted, examined); !done) return done.error();
   }
   if (wanted.marks_rounding) mark_rounding(wanted, stage, examined);
-  examined.wants_tie_break = is_native && wants_tie_break(wanted, examined);
+  examined.wants_tie_break = is_native && wants_experiment(wanted, examined);
+  if (!examined.wants_tie_break) examined.next_experiment = NextExperiment::none;
   return examined;
 }
 

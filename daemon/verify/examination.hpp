@@ -23,8 +23,10 @@ struct NativeRunFacts {
   std::vector<std::string> hosts{};
   std::int64_t begin_s = 0;  ///< Unix time
   std::int64_t end_s = 0;
-  bool is_distorted = false;
-  bool shares_nodes = false;  ///< with other replicas
+  isolation::readings::Mode mode = isolation::readings::Mode::record_job;  ///< that: untouched
+  bool is_reference = false;  ///< the experiments replay it
+
+  [[nodiscard]] bool is_experiment() const { return mode >= isolation::readings::Mode::shift; }
   friend bool operator==(const NativeRunFacts&, const NativeRunFacts&) = default;
 };
 
@@ -61,7 +63,8 @@ struct Examination {
   std::vector<isolation::SoftwareDirectory> software{};
   NativeRunFacts run{};
   std::string script{};   ///< the path of a native job's script
-  std::string lessons{};  ///< the path of what the tie-breaks of its family have shown
+  std::string lessons{};  ///< the path of what the experiments of its family have shown
+  bool has_failed_experiment = false;  ///< one has ended without a result
   /// The inputs that the comparison reads. Each is named by its digest, as in `base::ContentCache`.
   std::vector<std::string> inputs{};
   friend bool operator==(const Examination&, const Examination&) = default;
@@ -76,7 +79,8 @@ struct Examined {
   std::vector<ResultComparison> comparisons;
   std::vector<CorrectedComparison> corrections{};
   bool wants_tie_break = false;
-  std::string excused{};  ///< JSON for the findings of the same process; empty: nothing was
+  NextExperiment next_experiment = NextExperiment::none;
+  std::string judged{};  ///< JSON for the findings of the same process: the states, by replica
   friend bool operator==(const Examined&, const Examined&) = default;
 };
 

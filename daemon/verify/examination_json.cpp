@@ -18,8 +18,8 @@ void run_fields(JsonRecord& json, NativeRunFacts& run) {
   json.field("own_hosts", run.hosts);
   json.field("begin_s", run.begin_s);
   json.field("end_s", run.end_s);
-  json.field("distorted", run.is_distorted);
-  json.field("shares_nodes", run.shares_nodes);
+  json.choice("mode", run.mode, isolation::readings::mode_names);
+  json.field("reference", run.is_reference);
 }
 
 void fields(JsonRecord& json, Examination& wanted) {
@@ -39,6 +39,7 @@ void fields(JsonRecord& json, Examination& wanted) {
   if (json.has("hosts", !wanted.hosts.empty())) {
     json.field("hosts", wanted.hosts);
     json.field("has_several_tasks", wanted.has_several_tasks);
+    json.field("failed_experiment", wanted.has_failed_experiment);
   }
   run_fields(json, wanted.run);
   if (json.has("inputs", !wanted.inputs.empty())) json.field("inputs", wanted.inputs);
@@ -85,6 +86,8 @@ void fields(JsonRecord& json, Examined& examined) {
     json.list("corrections", examined.corrections, correction_fields);
   if (json.has("tie_break", examined.wants_tie_break))
     json.field("tie_break", examined.wants_tie_break);
+  if (json.has("experiment", examined.next_experiment != NextExperiment::none))
+    json.choice("experiment", examined.next_experiment, next_experiment_names);
 }
 
 template <class Record>

@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <set>
 #include <string>
 #include <system_error>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -18,7 +17,9 @@
 #include "daemon/store/checked_file.hpp"
 #include "daemon/tasks/task_builder.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
+#include "protocol/node_files.hpp"
 #include "verify/runs/replica_comparison.hpp"
+#include "verify/runs/replica_notes.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -31,21 +32,29 @@ std::string text_or_nothing(const std::string& path) {
   return base::read_file(path, native_log_bytes).value_or(std::string());
 }
 
-/// Replicas are numbered as in `Examination::earlier`, and the examined one follows.
+NextExperiment experiment_for(judge::Mode mode) {
+  return mode == judge::Mode::distort         ? NextExperiment::distort
+         : mode == judge::Mode::distort_again ? NextExperiment::distort_again
+                                              : NextExperiment::shift;
+}
+
+/// Judges each ordinary replica against the reference, and tells the validator what follows for
+/// each pair. Replicas are numbered as in `Examination::earlier`, and the examined one follows.
 class NativeComparison {
  public:
   NativeComparison(const Examination& examination, Examined& examined)
       : examination_(examination),
         examined_(examined),
         own_(examination.earlier.size()),
-        is_supported_(own_ + 1, true),
         rules_{workplace_of(examination), examination.outputs, native_log_bytes,
                text_or_nothing(examination.script), examination.has_several_tasks} {
     rules_.workplace.scratch += "/judged";
-    rules_.remembered =
-        judge::parse_lessons(read_checked_file(examination.lessons, native_log_bytes).value_or(""));
-    for (const EarlierResult& earlier : examination.earlier) add_run(earlier.folder, earlier.run);
-    add_run(examination.folder, examination.run);
+    for (const EarlierResult& earlier : examination.earlier)
+      add_run(earlier.replica, earlier.folder, earlier.run);
+    add_run(core::ReplicaId{examination.invocation.replica}, examination.folder, examination.run);
+    std::ranges::sort(experiments_, {}, [this](std::size_t run) { return replicas_[run]; });
+    rules_.remembered = judge::lessons_for(
+        read_checked_file(examination.lessons, native_log_bytes).value_or(""), sources_);
   }
 
   Result<void> run() {
@@ -56,25 +65,22 @@ class NativeComparison {
             {.other = earlier.replica, .equal = earlier.digest == examined_.digest, .reason = {}});
       }
     }
+    if (auto done = judge_subjects(); !done) return done;
     for (std::size_t earlier = 0; earlier < own_; ++earlier) {
-      if (earlier == distorted_) continue;
       if (auto done = correct_comparisons_of(earlier); !done) return done;
-      if (own_ == distorted_ ||
-          (comparisons[earlier].equal && runs_[earlier].run.log == runs_[own_].run.log))
+      // A comparator may accept what the judge cannot read.
+      if (comparisons[earlier].equal && experiments_.empty() && has_same_streams(earlier)) {
+        comparisons[earlier].is_partial = std::ranges::any_of(
+            subjects_, [](const auto& one) { return !one.second.uncovered.empty(); });
         continue;
+      }
       if (auto done = compare(own_, earlier, comparisons[earlier]); !done) return done;
     }
-    for (std::size_t earlier = 0; earlier < own_; ++earlier) {
-      if (earlier != distorted_ && own_ != distorted_) continue;
-      const bool agrees = earlier == distorted_ ? is_own_supported() : is_supported_[earlier];
-      comparisons[earlier] = {.other = comparisons[earlier].other,
-                              .equal = agrees,
-                              .reason = agrees ? "" : "the tie-break has another result",
-                              .is_partial = agrees && is_partial_};
-    }
+    report();
     // Where digests suffice, the validator need not wait for slow replicas.
-    if (examination_.exact && !distorted_ &&
-        std::ranges::all_of(comparisons, &ResultComparison::equal) &&
+    if (examination_.exact && experiments_.empty() &&
+        std::ranges::all_of(comparisons,
+                            [](const auto& one) { return one.equal && !one.is_partial; }) &&
         std::ranges::count(examination_.earlier, examined_.digest, &EarlierResult::digest) ==
             std::ssize(comparisons))
       comparisons.clear();
@@ -82,49 +88,28 @@ class NativeComparison {
   }
 
  private:
-  void add_run(const std::string& folder, const NativeRunFacts& facts) {
-    if (facts.is_distorted) distorted_ = runs_.size();
-    if (facts.shares_nodes) rules_.is_witness_independent = false;
-    runs_.push_back({{.mode = facts.is_distorted ? judge::Mode::distort : judge::Mode::record,
+  void add_run(core::ReplicaId replica, const std::string& folder, const NativeRunFacts& facts) {
+    auto notes =
+        verify::runs::parse_replica_notes(text_or_nothing(folder + '/' + protocol::run_notes_file));
+    (facts.is_experiment() ? experiments_ : ordinary_).push_back(runs_.size());
+    if (facts.is_reference) {
+      reference_ = runs_.size();
+      sources_ = std::move(notes.sources);
+    }
+    replicas_.push_back(replica);
+    runs_.push_back({{.mode = facts.mode,
                       .hosts = facts.hosts,
+                      .ids = std::move(notes.ids),
                       .begin_s = facts.begin_s,
                       .end_s = facts.end_s,
-                      .log = text_or_nothing(folder + "/stdout")},
+                      .log = text_or_nothing(folder + "/stdout"),
+                      .errors = text_or_nothing(folder + "/stderr")},
                      folder + "/outputs"});
   }
 
-  /// Equal results must have the same support, or they would form two classes that tie.
-  [[nodiscard]] bool is_own_supported() const {
-    for (const ResultComparison& vote : examination_.earlier[*distorted_].comparisons) {
-      const auto own =
-          std::ranges::find(examined_.comparisons, vote.other, &ResultComparison::other);
-      if (own != examined_.comparisons.end() && own->equal) return vote.equal;
-    }
-    return is_supported_[own_];
-  }
-
-  /// The distorted replica, or else the latest third one.
-  [[nodiscard]] std::optional<std::size_t> witness_of(std::size_t a, std::size_t b) const {
-    for (std::size_t run = own_ + 1; !distorted_ && run-- > 0;) {
-      if (run != a && run != b) return run;
-    }
-    return distorted_;
-  }
-
-  Result<void> correct_comparisons_of(std::size_t later) {
-    const std::vector<EarlierResult>& all = examination_.earlier;
-    for (const ResultComparison& before : all[later].comparisons) {
-      const auto other = static_cast<std::size_t>(
-          std::ranges::find(all, before.other, &EarlierResult::replica) - all.begin());
-      if (before.equal || other == own_ || witness_of(later, other) != own_) continue;
-      ResultComparison now = before;
-      if (auto done = compare(later, other, now); !done) return done;
-      if (now != before) examined_.corrections.push_back({all[later].replica, now});
-    }
-    return {};
-  }
-
-  Result<ReplicaJudgement> judge_runs(const std::vector<verify::runs::ReplicaRun>& runs) const {
+  Result<ReplicaJudgement> judge_runs(const std::vector<std::size_t>& chosen) const {
+    std::vector<verify::runs::ReplicaRun> runs;
+    for (const std::size_t run : chosen) runs.push_back(runs_[run]);
     if (auto made = base::make_folder(rules_.workplace.scratch); !made) return made.error();
     auto found = judge_replicas(runs, rules_);
     std::error_code ignored;
@@ -132,74 +117,181 @@ class NativeComparison {
     return found;
   }
 
-  /// The earlier replica is the subject, whose lines the excuses quote.
-  Result<void> compare(std::size_t later, std::size_t earlier, ResultComparison& comparison) {
-    const auto witness = witness_of(later, earlier);
-    auto found = distorted_ ? judge_runs({runs_[earlier], runs_[later], runs_[*distorted_]})
-                            : judge_runs({runs_[earlier], runs_[later]});
-    if (found && !found->difference.empty() && witness && !distorted_)
-      found = judge_runs({runs_[earlier], runs_[later], runs_[*witness]});
-    if (!found) return found.error();
-    is_partial_ = is_partial_ || found->is_partial;
-    if (distorted_) {
-      is_supported_[earlier] = is_supported_[earlier] && found->is_supported(judge::subject);
-      is_supported_[later] = is_supported_[later] && found->is_supported(judge::reference);
+  Result<void> judge_subjects() {
+    for (const std::size_t subject : ordinary_) {
+      if (subject == reference_) continue;
+      std::vector<std::size_t> chosen{subject, reference_};
+      chosen.append_range(experiments_);
+      auto found = judge_runs(chosen);
+      const auto third = std::ranges::find_if(
+          ordinary_, [&](std::size_t run) { return run != subject && run != reference_; });
+      // It can vote in their place, but excuses no timing.
+      if (found && found->conclusion.next && examination_.has_failed_experiment &&
+          third != ordinary_.end()) {
+        found = judge_runs({subject, reference_, *third});
+        has_stand_in_ = true;
+      }
+      if (!found) return found.error();
+      subjects_.emplace(subject, std::move(*found));
     }
-    if (found->difference.empty() || distorted_) list_excuses(*found);
-    if (!found->difference.empty()) {
-      if (comparison.equal || comparison.reason.empty()) comparison.reason = found->difference;
-      if (found->is_only_printed) comparison.reason = printed_difference;
-      comparison.equal = false;
-      comparison.is_unjudged =
-          comparison.is_unjudged || (distorted_ && found->may_be_chance && !found->is_rounding);
-      comparison.distance = 0;
-      comparison.is_rounding =
-          comparison.is_rounding || (found->is_rounding && examination_.marks_rounding);
-      return {};
+    for (auto& [subject, found] : subjects_) {
+      for (const auto& [other, theirs] : subjects_) found.yield_to(theirs);
     }
-    if (!comparison.equal) comparison = {.other = comparison.other, .equal = true, .reason = {}};
-    comparison.is_partial = found->is_partial;
-    if (own_ == distorted_) remember(std::move(found->lessons));
     return {};
   }
 
-  void list_excuses(const ReplicaJudgement& found) {
-    // The verdict lists the user's rules elsewhere.
-    for (judge::Part part : found.parts) {
-      std::erase_if(part.excuses, [&](const judge::Excuse& one) {
-        return one.cause == judge::Cause::rule ||
-               !listed_places_.emplace(part.name, one.member, one.cause, one.line).second;
-      });
-      listed_.parts.push_back(std::move(part));
-    }
-    auto all = judge::to_json(listed_, judge::subject);
-    if (all["excused"].empty()) return;
-    const nlohmann::ordered_json listed{{"excused", all["excused"]},
-                                        {"excused_count", all["excused_count"]}};
-    examined_.excused = listed.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  [[nodiscard]] bool has_same_streams(std::size_t run) const {
+    return runs_[run].run.log == runs_[own_].run.log &&
+           runs_[run].run.errors == runs_[own_].run.errors;
   }
 
-  /// Losing them only costs tie-breaks.
-  void remember(judge::Lessons lessons) const {
-    if (lessons.size() + rules_.remembered.size() <= judge::most_lessons)
-      lessons.insert(rules_.remembered.begin(), rules_.remembered.end());
-    if (!lessons.empty() && base::make_folder_of(examination_.lessons)) {
-      static_cast<void>(
-          base::write_file(examination_.lessons, checked_text(judge::to_bytes(lessons)))
-              .has_value());
+  [[nodiscard]] bool is_experiment(std::size_t run) const {
+    return std::ranges::contains(experiments_, run);
+  }
+
+  /// Whether an experiment has the result of an ordinary replica.
+  [[nodiscard]] bool supports(std::size_t experiment, std::size_t run) const {
+    const auto place =
+        judge::voter + static_cast<std::size_t>(std::ranges::find(experiments_, experiment) -
+                                                experiments_.begin());
+    if (has_stand_in_) return false;
+    if (run != reference_ && !subjects_.at(run).difference.empty())
+      return subjects_.at(run).supports(place, judge::subject);
+    // Equal results must have the same support, or they would form two classes that tie.
+    return std::ranges::all_of(
+        subjects_, [&](const auto& one) { return one.second.supports(place, judge::reference); });
+  }
+
+  [[nodiscard]] bool is_partial() const {
+    return std::ranges::any_of(subjects_, [](const auto& one) { return one.second.is_partial; });
+  }
+
+  void compare_experiment(std::size_t experiment, std::size_t other,
+                          ResultComparison& comparison) const {
+    const bool agrees = !is_experiment(other)
+                            ? supports(experiment, other)
+                            : std::ranges::any_of(ordinary_, [&](std::size_t run) {
+                                return supports(experiment, run) && supports(other, run);
+                              });
+    comparison = {.other = comparison.other,
+                  .equal = agrees,
+                  .reason = agrees ? "" : "the experiment has another result",
+                  .is_partial = agrees && is_partial()};
+  }
+
+  Result<void> correct_comparisons_of(std::size_t later) {
+    for (const ResultComparison& before : examination_.earlier[later].comparisons) {
+      const auto other =
+          static_cast<std::size_t>(std::ranges::find(replicas_, before.other) - replicas_.begin());
+      if (other >= own_ || (experiments_.empty() && !examination_.has_failed_experiment)) continue;
+      ResultComparison now = before;
+      if (auto done = compare(later, other, now); !done) return done;
+      if (now != before) examined_.corrections.push_back({replicas_[later], now});
     }
+    return {};
+  }
+
+  Result<void> compare(std::size_t later, std::size_t earlier, ResultComparison& comparison) const {
+    if (is_experiment(later) || is_experiment(earlier)) {
+      is_experiment(later) ? compare_experiment(later, earlier, comparison)
+                           : compare_experiment(earlier, later, comparison);
+      return {};
+    }
+    if (later == reference_ || earlier == reference_) {
+      apply(subjects_.at(later == reference_ ? earlier : later), comparison);
+      return {};
+    }
+    const ReplicaJudgement& a = subjects_.at(earlier);
+    const ReplicaJudgement& b = subjects_.at(later);
+    if (a.is_decided && b.is_decided && a.difference.empty() != b.difference.empty()) {
+      apply(a.difference.empty() ? b : a, comparison);
+    } else if ((a.difference.empty() && b.difference.empty()) || have_won_alike(a, b)) {
+      set_equal(comparison, is_partial());
+    } else {
+      const auto found = judge_runs({earlier, later});
+      if (!found) return found.error();
+      apply(*found, comparison);
+    }
+    return {};
+  }
+
+  /// Whether two subjects have outvoted the reference, and on the same values.
+  static bool have_won_alike(const ReplicaJudgement& a, const ReplicaJudgement& b) {
+    const auto has_won = [](const ReplicaJudgement& found) {
+      return found.runs > judge::voter && found.supports(judge::voter, judge::subject);
+    };
+    const auto place_of = [](const judge::Excuse& row) { return std::pair(row.other, row.count); };
+    return has_won(a) && has_won(b) &&
+           std::ranges::equal(a.votes().refuted, b.votes().refuted, {}, place_of, place_of);
+  }
+
+  static void set_equal(ResultComparison& comparison, bool is_partial) {
+    if (!comparison.equal) comparison = {.other = comparison.other, .equal = true, .reason = {}};
+    comparison.is_partial = is_partial;
+  }
+
+  void apply(const ReplicaJudgement& found, ResultComparison& comparison) const {
+    if (found.difference.empty()) return set_equal(comparison, found.is_partial);
+    if (comparison.equal || comparison.reason.empty()) comparison.reason = found.difference;
+    if (found.is_only_printed) comparison.reason = printed_difference;
+    comparison.equal = false;
+    comparison.is_partial = false;
+    comparison.is_unjudged =
+        comparison.is_unjudged || (found.is_decided && found.may_be_chance && !found.is_rounding);
+    comparison.distance = 0;
+    comparison.is_rounding =
+        comparison.is_rounding || (found.is_rounding && examination_.marks_rounding);
+  }
+
+  /// The next experiment, the states of each replica's values, and the lessons.
+  void report() {
+    nlohmann::ordered_json judged{{"results", runs_.size()}};
+    for (auto& [subject, found] : subjects_) {
+      if (found.conclusion.next && examined_.next_experiment == NextExperiment::none)
+        examined_.next_experiment = experiment_for(*found.conclusion.next);
+      judged[std::to_string(replicas_[subject].value)] = states_of(found, judge::subject);
+      const std::string reference = std::to_string(replicas_[reference_].value);
+      if (!judged.contains(reference)) judged[reference] = states_of(found, judge::reference);
+      if (is_experiment(own_) && found.difference.empty()) remember(std::move(found.lessons));
+    }
+    examined_.judged = judged.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  }
+
+  static nlohmann::ordered_json states_of(judge::Judgement found, std::size_t quoted) {
+    // The verdict lists the user's rules elsewhere.
+    for (judge::Part& part : found.parts)
+      std::erase_if(part.excuses, [](const auto& one) { return one.cause == judge::Cause::rule; });
+    auto all = judge::to_json(found, judge::subject, quoted);
+    auto states = nlohmann::ordered_json::object();
+    constexpr std::size_t most_rows = 100;
+    for (const std::string list : {"disputed", "unverified", "excused"}) {
+      if (all[list].empty()) continue;
+      while (all[list].size() > most_rows) all[list].erase(most_rows);
+      states[list] = std::move(all[list]);
+      states[list + "_count"] = all[list + "_count"];
+    }
+    return states;
+  }
+
+  /// Losing them only costs experiments.
+  void remember(judge::Lessons lessons) const {
+    if (lessons.empty() || !base::make_folder_of(examination_.lessons)) return;
+    const std::string stored = to_stored(std::move(lessons), rules_.remembered, sources_);
+    static_cast<void>(base::write_file(examination_.lessons, checked_text(stored)).has_value());
   }
 
   const Examination& examination_;
   Examined& examined_;
   std::size_t own_;
-  std::vector<bool> is_supported_;  ///< by the distorted replica, against all others
   verify::runs::ReplicaRules rules_;
   std::vector<verify::runs::ReplicaRun> runs_;
-  std::optional<std::size_t> distorted_;
-  bool is_partial_ = false;
-  judge::Judgement listed_;  ///< the excuses of all pairs
-  std::set<std::tuple<std::string, std::string, judge::Cause, std::uint64_t>> listed_places_;
+  std::vector<core::ReplicaId> replicas_;
+  std::vector<std::size_t> ordinary_;
+  std::vector<std::size_t> experiments_;
+  std::size_t reference_ = 0;
+  bool has_stand_in_ = false;  ///< an ordinary replica has voted in place of the experiments
+  judge::Sources sources_;
+  std::map<std::size_t, ReplicaJudgement> subjects_;
 };
 
 }  // namespace
@@ -208,7 +300,9 @@ Result<void> judge_native_result(const Examination& examination, Examined& exami
   return NativeComparison(examination, examined).run();
 }
 
-bool wants_tie_break(const Examination& examination, const Examined& examined) {
+bool wants_experiment(const Examination& examination, const Examined& examined) {
+  if (examined.next_experiment == NextExperiment::none) return false;
+  if (examination.run.is_experiment()) return true;
   // The rules for host classes deal with their rounding.
   return std::ranges::any_of(examined.comparisons, [&](const ResultComparison& one) {
     const auto other = std::ranges::find(examination.earlier, one.other, &EarlierResult::replica);

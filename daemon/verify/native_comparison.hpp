@@ -9,7 +9,7 @@ namespace nexa::daemon {
 /// job's rules alone do not make equal, and corrects their comparisons. Errors: those of comparing.
 core::Result<void> judge_native_result(const Examination& examination, Examined& examined);
 
-/// After rounding is marked: whether results differ in a way that a tie-break may explain.
-bool wants_tie_break(const Examination& examination, const Examined& examined);
+/// After rounding is marked: whether results differ in a way that an experiment may explain.
+bool wants_experiment(const Examination& examination, const Examined& examined);
 
 }  // namespace nexa::daemon

@@ -118,39 +118,13 @@ bool differs_only_in_print(const Examined& examined, const EarlierResult& earlie
                      });
 }
 
-Json printed_between(const EarlierResult& earlier, const std::string& folder,
-                     std::uint32_t replica) {
+Json printed_against(const Examination& examination, const EarlierResult& earlier) {
   const auto log_in = [](const std::string& place) {
     return base::read_file(place + "/stdout", native_log_bytes).value_or(std::string());
   };
-  Json printed = printed_differences(log_in(earlier.folder), log_in(folder));
-  printed["replicas"] = {earlier.replica.value, replica};
+  Json printed = printed_differences(log_in(earlier.folder), log_in(examination.folder));
+  printed["replicas"] = {earlier.replica.value, examination.invocation.replica};
   return printed;
-}
-
-Json printed_against(const Examination& examination, const EarlierResult& earlier) {
-  return printed_between(earlier, examination.folder, examination.invocation.replica);
-}
-
-/// What a native job of sbatch has changed, and how an agreeing replica's standard output differs.
-Json native_findings(const Examination& examination, const Examined& examined) {
-  std::vector<EarlierResult> agreeing;
-  for (const EarlierResult& earlier : examination.earlier) {
-    if (agrees_with(examined, earlier) && !earlier.run.is_distorted) agreeing.push_back(earlier);
-  }
-  EarlierResult own{core::ReplicaId{examination.invocation.replica}, examination.folder, {}};
-  // The user never sees a tie-break's own files and log.
-  if (examination.run.is_distorted && !agreeing.empty()) {
-    own = agreeing.back();
-    agreeing.pop_back();
-  }
-  Json findings = compared_files(own.folder + "/outputs");
-  if (!examined.excused.empty()) findings.update(Json::parse(examined.excused));
-  for (const EarlierResult& earlier : agreeing) {
-    findings["stdout"] = printed_between(earlier, own.folder, own.replica.value);
-    if (findings["stdout"]["differing_lines"] != 0) break;
-  }
-  return findings;
 }
 
 /// Where the standard output contradicts that of a replica with the same files; null if nowhere.
@@ -161,20 +135,41 @@ Json disputed_lines(const Examination& examination, const Examined& examined) {
   return {};
 }
 
-/// Of the valid replicas, those of the one with the most differences.
-Json native_verdict(const EventSink& events, const JobRecord& job) {
+/// Earlier releases stored the differences with each valid replica. This is the one with the most.
+Json most_telling(std::vector<Json> natives) {
   const auto rank = [](const Json& findings) {
     if (findings.contains("excused")) return 2 + findings.value("excused_count", 0);
     if (!findings.contains("stdout")) return findings.is_null() ? -2 : -1;
     return findings["stdout"].value("differing_lines", 0) != 0 ? 1 : 0;
   };
-  Json chosen;
+  return natives.empty() ? Json() : std::move(*std::ranges::max_element(natives, {}, rank));
+}
+
+/// The files of the canonical replica with the states of their values, and the values that have
+/// lost, as the latest examination has judged them.
+Json native_verdict(const EventSink& events, const JobRecord& job) {
+  std::vector<Json> natives;
+  Json judged{{"results", 0}};
   for (const ReplicaRecord& replica : job.replicas) {
-    if (!replica.agrees()) continue;
-    Json findings = read_findings(events.files_of(job, replica));
-    if (rank(findings["native"]) > rank(chosen)) chosen = std::move(findings["native"]);
+    Json findings = replica.digest ? read_findings(events.files_of(job, replica)) : Json();
+    if (findings.contains("judged") && findings["judged"]["results"] > judged["results"])
+      judged = findings["judged"];
+    if (replica.agrees()) {
+      natives.insert(replica.replica == job.canonical() ? natives.begin() : natives.end(),
+                     findings["native"]);
+    }
   }
-  return chosen;
+  Json native = most_telling(std::move(natives));
+  for (const ReplicaRecord& replica :
+       native.is_null() ? std::span<const ReplicaRecord>() : job.replicas) {
+    Json& states = judged[std::to_string(replica.replica.value)];
+    if (states.is_null()) continue;
+    if (replica.replica == job.canonical()) native.update(states);
+    if (replica.agrees() || !states.contains("disputed")) continue;
+    native["disputed"] = states["disputed"];
+    native["disputed_count"] = states["disputed_count"];
+  }
+  return native;
 }
 
 /// The latest results that differ from the examined one and from each other.
@@ -186,8 +181,8 @@ std::vector<verify::compare::ReplicaOutputs> disagreeing_results(const Examinati
   std::set<core::Digest> seen;
   std::optional<std::ptrdiff_t> unlike;
   for (const EarlierResult& earlier : examination.earlier) {
-    if (differs_only_in_print(examined, earlier) || earlier.run.is_distorted ||
-        examination.run.is_distorted)
+    if (differs_only_in_print(examined, earlier) || earlier.run.is_experiment() ||
+        examination.run.is_experiment())
       continue;
     if (agrees_with(examined, earlier) || !seen.insert(earlier.digest).second) continue;
     if (earlier.is_of_other_class) unlike = std::ssize(others);
@@ -308,8 +303,9 @@ core::Result<void> write_findings(const Examination& examination, const Examined
                                   const ResultStage& stage) {
   Json findings;
   if (formats::job::output_for(examination.outputs, ".")) {
-    findings["native"] = native_findings(examination, examined);
+    findings["native"] = compared_files(examination.folder + "/outputs");
   }
+  if (!examined.judged.empty()) findings["judged"] = Json::parse(examined.judged);
   if (Json printed = disputed_lines(examination, examined); !printed.is_null()) {
     findings["disputed_stdout"] = std::move(printed);
   }

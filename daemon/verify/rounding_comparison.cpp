@@ -84,8 +84,8 @@ void mark_rounding(const Examination& examination, const ResultStage& stage, Exa
         std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
                      [&](const ResultComparison& one) { return one.other == earlier.replica; });
     const bool is_known = known != examined.comparisons.end();
-    if (earlier.digest == examined.digest || earlier.run.is_distorted ||
-        examination.run.is_distorted ||
+    if (earlier.digest == examined.digest || earlier.run.is_experiment() ||
+        examination.run.is_experiment() ||
         (is_known && (known->equal || known->is_rounding || known->reason == printed_difference))) {
       continue;
     }

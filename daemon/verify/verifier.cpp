@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/state/experiment_plan.hpp"
 #include "daemon/state/job_family.hpp"
 #include "daemon/store/check_files.hpp"
 #include "validator/compare/comparator.hpp"
@@ -60,15 +61,16 @@ Result<std::string> local_comparator(const std::string& text, const core::JobDes
   return validator::compare::to_text(*comparator);
 }
 
-NativeRunFacts facts_of_run(const Cluster& cluster, const ReplicaRecord& replica) {
+NativeRunFacts facts_of_run(const Cluster& cluster, const JobRecord& job,
+                            const ReplicaRecord& replica, const ReplicaRecord& examined) {
   const auto unix_time = [&](core::Time time) {
     return cluster.calendar().date_of(time).time_since_epoch() / core::seconds(1);
   };
   NativeRunFacts run{.hosts = {cluster.nodes()[replica.node.value].node.name},
                      .begin_s = unix_time(replica.started),
                      .end_s = unix_time(replica.left.value_or(replica.started)),
-                     .is_distorted = has_distorted_clock(replica.purpose),
-                     .shares_nodes = replica.purpose == validator::Purpose::experiment};
+                     .mode = mode_of(job, replica).value_or(isolation::readings::Mode::record_job),
+                     .is_reference = &replica == reference_of(job, &examined)};
   for (const core::NodeId id : replica.other_nodes)
     run.hosts.push_back(cluster.nodes()[id.value].node.name);
   return run;
@@ -76,10 +78,10 @@ NativeRunFacts facts_of_run(const Cluster& cluster, const ReplicaRecord& replica
 
 void add_native_facts(Examination& wanted, const EventSink& events, const JobRecord& job,
                       const ReplicaRecord& replica, const base::ContentCache& cache) {
-  wanted.run = facts_of_run(events.cluster(), replica);
+  wanted.run = facts_of_run(events.cluster(), job, replica, replica);
   wanted.hosts = wanted.run.hosts;
   for (EarlierResult& earlier : wanted.earlier) {
-    earlier.run = facts_of_run(events.cluster(), *job.find(earlier.replica));
+    earlier.run = facts_of_run(events.cluster(), job, *job.find(earlier.replica), replica);
     earlier.comparisons = job.find(earlier.replica)->comparisons;
     wanted.hosts.insert(wanted.hosts.end(), earlier.run.hosts.begin(), earlier.run.hosts.end());
   }
@@ -89,7 +91,11 @@ void add_native_facts(Examination& wanted, const EventSink& events, const JobRec
   }
   if (!wanted.script.empty()) wanted.inputs.push_back(wanted.script);
   wanted.lessons = CheckFiles(events.state().checks())
-                       .tie_break_lessons(job.user, program_of(job.description).value);
+                       .verified_lessons(job.user, program_of(job.description).value);
+  wanted.has_failed_experiment = !is_experiment(replica.purpose) &&
+                                 std::ranges::any_of(job.replicas, [](const ReplicaRecord& one) {
+                                   return is_experiment(one.purpose) && one.has_failed();
+                                 });
 }
 
 }  // namespace
@@ -256,6 +262,10 @@ void Verifier::examined(const core::ReplicaAttempt& key, const Result<Examined>&
   fact.comparisons = result->comparisons;
   fact.corrections = result->corrections;
   fact.wants_tie_break = result->wants_tie_break;
+  fact.next_experiment = result->next_experiment;
+  const JobRecord* const job = events_.cluster().find(key.job);
+  const ReplicaRecord* const replica = job == nullptr ? nullptr : job->find(key.replica);
+  fact.is_recorded = fact.proven && replica != nullptr && runs_recorded(*job, *replica);
   static_cast<void>(events_.tell(fact).has_value());
 }
 

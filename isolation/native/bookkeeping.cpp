@@ -41,7 +41,7 @@ const std::vector<std::string> cache_patterns{".cache",
                                               ".ssh/known_hosts*",
                                               "/run/user"};
 
-/// These hold locks or the state of one run, so replicas never share them.
+/// These hold locks or the state of one run, and never a result.
 const std::vector<std::string> record_patterns{".git/index",
                                                ".git/logs",
                                                ".git/modules/*/index",
@@ -93,6 +93,12 @@ bool is_bookkeeping(const std::string& directory, const std::string& name,
     return end_of_match(path, directory.size(), patterns) != 0;
   };
   return matches(cache_patterns) || matches(record_patterns) || matches(added);
+}
+
+bool is_bookkeeping_of(const std::string& working_directory, const std::string& path,
+                       const std::vector<std::string>& added) {
+  const std::string directory = path.starts_with(working_directory + '/') ? working_directory : "";
+  return is_bookkeeping(directory, path.substr(directory.size() + 1), added);
 }
 
 }  // namespace nexa::isolation::native

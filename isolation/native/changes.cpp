@@ -66,7 +66,8 @@ class Summary {
     const FileList changes = changes_between(*before, *after);
     for (const auto& [name, entry] : *after) note_found(result_name(first, stage, name));
     for (const auto& [name, entry] : changes) {
-      if (is_bookkeeping(stage.directory(), name, rules_.caches)) continue;
+      if (is_bookkeeping_of(first.directory(), stage.directory() + '/' + name, rules_.caches))
+        continue;
       const std::string result = result_name(first, stage, name);
       changes_[{result.starts_with("@/"), result}] = {stage.work(replica) + '/' + name, entry};
     }
@@ -208,6 +209,11 @@ const core::JobOutput* comparing_rule(const std::vector<core::JobOutput>& output
                                       const std::string& name) {
   const auto match = formats::job::output_for(outputs, name);
   return match && outputs[match->index].compare ? &outputs[match->index] : nullptr;
+}
+
+bool is_slurm_log(const std::string& path) {
+  const std::string name = std::filesystem::path(path).filename();
+  return name.starts_with("slurm-") && name.ends_with(".out");
 }
 
 std::string sorted_lines(const std::string& text) {

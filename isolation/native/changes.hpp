@@ -45,6 +45,9 @@ const core::JobOutput* comparing_rule(const std::vector<core::JobOutput>& output
 core::Result<void> summarize_changes(const std::vector<Stage>& stages, std::uint32_t replica,
                                      const ComparedChanges& rules, const std::string& summary);
 
+/// Whether the path has the name that Slurm gives an output file by default.
+bool is_slurm_log(const std::string& path);
+
 /// The text with its lines in ascending order.
 std::string sorted_lines(const std::string& text);
 

@@ -10,6 +10,7 @@
 #include <climits>
 #include <cstdlib>
 #include <filesystem>
+#include <ranges>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -36,10 +37,12 @@ class Delivery {
         baseline_(read_list(stage.baseline(replica)).value_or(FileList())),
         rules_(rules) {}
 
-  Result<Delivered> run(const FileList& changes) {
+  /// All but the deletions that no new file needs.
+  Result<void> place_all(const FileList& changes) {
     deliver_rights_of_directories();
-    for (auto change = changes.rbegin(); change != changes.rend(); ++change) {
-      if (auto done = clear(change->first, change->second); !done) return done.error();
+    for (const auto& [name, entry] : changes | std::views::reverse) {
+      if (!makes_room(changes, name)) continue;
+      if (auto done = clear(name, entry); !done) return done;
     }
     // In the order of writing, since workflow engines wait for a marker that is written last.
     std::multimap<std::int64_t, const FileList::value_type*> files;
@@ -54,6 +57,14 @@ class Delivery {
     for (const auto& [time, change] : files) {
       if (auto done = place(change->first, change->second); !done) return done.error();
     }
+    return {};
+  }
+
+  Result<Delivered> finish(const FileList& changes) {
+    for (const auto& [name, entry] : changes | std::views::reverse) {
+      if (makes_room(changes, name)) continue;
+      if (auto done = clear(name, entry); !done) return done.error();
+    }
     finish_directories(changes);
     std::sort(delivered_.replaced.begin(), delivered_.replaced.end());
     std::sort(delivered_.deleted.begin(), delivered_.deleted.end());
@@ -61,6 +72,18 @@ class Delivery {
   }
 
  private:
+  /// Whether something new takes the place of the path, or of a directory above it.
+  static bool makes_room(const FileList& changes, const std::string& name) {
+    if (changes.at(name).kind != FileKind::deleted) return true;
+    for (std::size_t slash = 0; (slash = name.find('/', slash + 1)) != std::string::npos;) {
+      const auto above = changes.find(name.substr(0, slash));
+      if (above != changes.end() && above->second.kind != FileKind::deleted &&
+          above->second.kind != FileKind::directory)
+        return true;
+    }
+    return false;
+  }
+
   [[nodiscard]] std::string real(const std::string& name) const {
     for (const auto& [directory, renamed] : diverted_) {
       if ((name + '/').starts_with(directory + '/')) return renamed + name.substr(directory.size());
@@ -74,7 +97,8 @@ class Delivery {
   }
 
   [[nodiscard]] bool is_result(const std::string& name) const {
-    return !is_bookkeeping(stage_.directory(), name, rules_.caches);
+    return !is_bookkeeping_of(rules_.working_directory, stage_.directory() + '/' + name,
+                              rules_.caches);
   }
 
   /// `chgrp` and `setfacl` change the ctime alone, so the list of changes may lack them.
@@ -229,7 +253,9 @@ class Delivery {
 }  // namespace
 
 DeliveryRules delivery_rules(const Stage& stage, std::uint32_t replica, std::string suffix) {
-  DeliveryRules rules{.suffix = std::move(suffix), .caches = read_records(stage.caches(replica))};
+  DeliveryRules rules{.suffix = std::move(suffix),
+                      .caches = read_records(stage.caches(replica)),
+                      .working_directory = stage.directory()};
   std::set<std::string> rewritten;
   for (const std::string& record : read_records(stage.appends(replica))) {
     const std::string path = record.substr(record.find(' ') + 1);
@@ -271,12 +297,28 @@ std::vector<base::FileDescriptor> lock_for_delivery(const std::vector<Stage>& st
   return locks;
 }
 
-Result<Delivered> deliver_changes(const Stage& stage, std::uint32_t replica,
-                                  const FileList& changes, const DeliveryRules& rules) {
-  auto origin = read_list(stage.origin());
-  if (!origin) return origin.error();
-  if (auto checked = check_unmodified(stage, replica, changes); !checked) return checked.error();
-  return Delivery(stage, replica, std::move(*origin), rules).run(changes);
+Result<std::vector<Delivered>> deliver_changes(std::span<const Stage> stages, std::uint32_t replica,
+                                               std::span<const FileList> changes,
+                                               const DeliveryRules& rules) {
+  std::vector<Delivery> deliveries;
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    auto origin = read_list(stages[i].origin());
+    if (!origin) return origin.error();
+    if (auto checked = check_unmodified(stages[i], replica, changes[i]); !checked)
+      return checked.error();
+    deliveries.emplace_back(stages[i], replica, std::move(*origin), rules);
+  }
+  // The working directory comes last, since workflow engines look there for the job's end.
+  for (std::size_t i = stages.size(); i-- > 0;) {
+    if (auto placed = deliveries[i].place_all(changes[i]); !placed) return placed.error();
+  }
+  std::vector<Delivered> delivered(stages.size());
+  for (std::size_t i = stages.size(); i-- > 0;) {
+    auto finished = deliveries[i].finish(changes[i]);
+    if (!finished) return finished.error();
+    delivered[i] = std::move(*finished);
+  }
+  return delivered;
 }
 
 Result<std::uint64_t> keep_changes(const Stage& stage, std::uint32_t replica, const std::string& to,

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct DeliveryRules {
   /// By absolute path: the size of a file when the script began to append to it.
   std::map<std::string, std::uint64_t> appends{};
   std::vector<std::string> caches{};  ///< see `is_bookkeeping`
+  std::string working_directory{};
 };
 
 /// The rules for a replica, from its records in the working directory's stage.
@@ -48,11 +50,14 @@ core::Result<void> check_unmodified(const Stage& stage, std::uint32_t replica,
 /// changed. The locks last until the result is destroyed.
 std::vector<base::FileDescriptor> lock_for_delivery(const std::vector<Stage>& stages);
 
-/// Applies changes of a replica to the stage's directory. It can be called again after an
-/// interruption. Errors: those of `check_unmodified`, and then nothing is delivered; `io`,
-/// `not_found`.
-core::Result<Delivered> deliver_changes(const Stage& stage, std::uint32_t replica,
-                                        const FileList& changes, const DeliveryRules& rules);
+/// Applies a replica's `changes` to the directory of each stage, of which the first is the working
+/// directory. Deletions come last, so that an error loses no input whose product is missing. It can
+/// be called again after an interruption. Errors: those of `check_unmodified`, and then nothing is
+/// delivered; `io`, `not_found`.
+core::Result<std::vector<Delivered>> deliver_changes(std::span<const Stage> stages,
+                                                     std::uint32_t replica,
+                                                     std::span<const FileList> changes,
+                                                     const DeliveryRules& rules);
 
 /// Moves or copies the files that a replica created or changed into the directory `to`, also if the
 /// replica was killed. Returns how many there are. Errors: `io`, `not_found`.

@@ -84,8 +84,8 @@ class SeenFiles {
   [[nodiscard]] bool is_of_a_script(const std::string& name) const {
     const std::string leaf = std::filesystem::path(name).filename();
     return !leaf.starts_with(stages_name) && !leaf.starts_with(unverified_prefix) &&
-           !(leaf.starts_with("slurm-") && leaf.ends_with(".out")) &&
-           !is_bookkeeping(directory_, name, rules_.caches);
+           !is_slurm_log(leaf) &&
+           !is_bookkeeping_of(rules_.working_directory, directory_ + '/' + name, rules_.caches);
   }
 
   std::string directory_;
@@ -118,7 +118,7 @@ std::string file_with_repeated_line(const std::vector<Stage>& stages, std::uint3
     const std::string name = path.substr(stage->directory().size() + 1);
     const std::string own = stage->work(replica) + '/' + name;
     if (comparing_rule(outputs, result_name(stages.front(), *stage, name)) == nullptr ||
-        is_bookkeeping(stage->directory(), name, rules.caches) ||
+        is_bookkeeping_of(rules.working_directory, path, rules.caches) ||
         entry_at(own).kind != FileKind::file) {
       continue;
     }
@@ -140,7 +140,9 @@ std::string file_made_twice(const std::vector<Stage>& stages, std::uint32_t repl
   for (const Stage& stage : stages) {
     const FileList origin = read_list(stage.origin()).value_or(FileList());
     for (const auto& [name, entry] : changes_of(stage, replica).value_or(FileList())) {
-      if (entry.kind != FileKind::file || is_bookkeeping(stage.directory(), name, rules.caches) ||
+      if (entry.kind != FileKind::file ||
+          is_bookkeeping_of(rules.working_directory, stage.directory() + '/' + name,
+                            rules.caches) ||
           comparing_rule(outputs, result_name(stages.front(), stage, name)) == nullptr) {
         continue;
       }

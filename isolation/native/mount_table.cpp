@@ -1,6 +1,8 @@
 #include "isolation/native/mount_table.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include <array>
@@ -71,6 +73,16 @@ std::vector<std::string> automount_points(const std::string& process) {
     if (mount.type == "autofs" && !mount.point.starts_with("/proc/")) points.push_back(mount.point);
   }
   return points;
+}
+
+bool is_on_own_disk(const std::string& path, const std::string& directory) {
+  struct stat own {};
+  struct stat other {};
+  if (::stat(path.c_str(), &own) != 0 || ::stat(directory.c_str(), &other) != 0) return false;
+  const std::string device = "/sys/dev/block/" + std::to_string(major(own.st_dev)) + ':' +
+                             std::to_string(minor(own.st_dev));
+  // File systems of a network have no block device.
+  return own.st_dev != other.st_dev && ::access(device.c_str(), F_OK) == 0;
 }
 
 }  // namespace nexa::isolation::native

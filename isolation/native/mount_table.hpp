@@ -30,4 +30,8 @@ std::vector<MountEntry> read_mount_table(const base::FileDescriptor& file);
 /// The mount points of autofs.
 std::vector<std::string> automount_points(const std::string& process);
 
+/// Whether a path lies on a disk of this node, and the job's `directory` does not. No other node
+/// would find a stage there, nor a result in a cache.
+bool is_on_own_disk(const std::string& path, const std::string& directory);
+
 }  // namespace nexa::isolation::native

@@ -76,6 +76,8 @@ class Stage {
   [[nodiscard]] std::string log(std::uint32_t number, const std::string& stream) const {
     return replica(number) + '/' + stream;
   }
+  /// What a recorded replica has read from clocks and random sources.
+  [[nodiscard]] std::string readings(std::uint32_t number) const { return log(number, "readings"); }
   /// Records in pairs: a placeholder and what is mounted on it, relative to the directory.
   [[nodiscard]] std::string mounts(std::uint32_t number) const { return log(number, "mounts"); }
 

@@ -165,7 +165,7 @@ class ViewBuilder {
       if (work->status.st_uid != user_.uid) return not_own(stage.work(view_.replica));
       areas_.push_back({stage, std::move(*real), std::move(*work), mounts_of(stage)});
     }
-    // The programs of a check or a tie-break record their clock readings there.
+    // The programs of a recorded replica or an experiment store their clock readings there.
     const std::string inputs = view_.main_stage().input(view_.replica);
     auto input = view_.has_snapshot ? keep_writable(inputs) : open_handle(inputs);
     if (!input) return input.error();

@@ -342,6 +342,22 @@ bool SeenFiles::has_found_undone(const std::string& path) const {
   return false;
 }
 
+std::map<std::string, std::string> SeenFiles::sources() const {
+  std::map<std::string, std::string> versions;
+  for (const auto& [path, touches] : touches_) {
+    if (!includes(touches, Touch::read) || changes_.contains(path)) continue;
+    const auto old = trace_.before.find(path);
+    const native::FileEntry entry =
+        old == trace_.before.end() ? native::entry_at(path) : old->second.entry;
+    if (entry.kind != native::FileKind::file) continue;
+    // Each node has its own copy of the system's files, with times of its own.
+    const bool has_own_time = old != trace_.before.end() || past_.is_of_user(path);
+    versions[path] =
+        std::to_string(entry.bytes) + ' ' + std::to_string(has_own_time ? entry.modified_ns : 0);
+  }
+  return versions;
+}
+
 std::set<std::string> SeenFiles::appended() const {
   std::set<std::string> paths;
   for (const auto& [path, touches] : touches_) {

@@ -54,6 +54,8 @@ class SeenFiles {
   /// Whether it has written a file after finding it missing, or has deleted it, where no event
   /// shows that the job did so. Another job may have been first, and this one have done other work.
   [[nodiscard]] bool has_found_undone(const std::string& path) const;
+  /// The files that it has only read, each with a text that changes with its content.
+  [[nodiscard]] std::map<std::string, std::string> sources() const;
   /// The files to which it has only appended.
   [[nodiscard]] std::set<std::string> appended() const;
 

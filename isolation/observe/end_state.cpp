@@ -39,9 +39,7 @@ std::string name_in_result(const Launch& launch, const std::string& path) {
 const core::JobOutput* rule_for(const Launch& launch, const std::string& path,
                                 const std::vector<std::string>& caches) {
   const std::string name = name_in_result(launch, path);
-  const bool is_bookkeeping = name.starts_with("@/")
-                                  ? native::is_bookkeeping("", path.substr(1), caches)
-                                  : native::is_bookkeeping(launch.directory, name, caches);
+  const bool is_bookkeeping = native::is_bookkeeping_of(launch.directory, path, caches);
   const auto temporary = launch.variables.find("TMPDIR");
   const bool is_temporary = temporary != launch.variables.end() && temporary->second.size() > 1 &&
                             native::is_within(path, temporary->second) &&
@@ -66,7 +64,10 @@ void EndState::record_result(const Surveyor& surveyor, Deadline deadline) {
     const FilePast past(trace_);
     for (const std::string& path : written_) add_written(path, past);
   }
-  record_log();
+  const Launch& launch = trace_.launch;
+  trace_.result.log = record_log(launch.output, trace_.log_offset);
+  if (launch.errors != launch.output)
+    trace_.result.errors = record_log(launch.errors, trace_.errors_offset);
   hash_files(trace_.result.files, UINT64_MAX, deadline);
   // Without events, any change may be the job's. A replica hashes the larger ones that it needs.
   PathStates unexplained;
@@ -191,9 +192,8 @@ void EndState::hash_files(PathStates& states, std::uint64_t most_bytes, Deadline
   }
 }
 
-void EndState::record_log() {
-  std::string path = trace_.launch.output;
-  if (path.empty()) return;
+std::string EndState::record_log(std::string path, std::uint64_t offset) const {
+  if (path.empty()) return {};
   // The job may have moved it.
   if (const auto old = trace_.before.find(path); old != trace_.before.end()) {
     for (const auto& [moved, state] : trace_.after) {
@@ -207,8 +207,7 @@ void EndState::record_log() {
     const native::ActingAs acting(trace_.launch.user);
     if (acting.is_user()) log = open_quietly(path);
   }
-  if (log.is_open())
-    trace_.result.log = blobs_.add_text(read_log(log, trace_.log_offset)).value_or(std::string());
+  return log.is_open() ? blobs_.add_text(read_log(log, offset)).value_or(std::string()) : "";
 }
 
 core::Result<void> EndState::store_input_list() {

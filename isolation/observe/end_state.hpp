@@ -51,7 +51,8 @@ class EndState {
   void find_renamed_files(Deadline deadline);
   void add_written(const std::string& path, const FilePast& past);
   void hash_files(PathStates& states, std::uint64_t most_bytes, Deadline deadline);
-  void record_log();
+  /// Returns the digest; empty if the file cannot be read.
+  [[nodiscard]] std::string record_log(std::string path, std::uint64_t offset) const;
   core::Result<void> store_input_list();
 
   JobTrace& trace_;

@@ -32,11 +32,14 @@ core::Result<void> stage_scratch(const native::View& view, const std::string& pa
 }  // namespace
 
 std::string lasting_tmpdir(const Launch& launch) {
-  const std::string named = launch.variable("TMPDIR");
+  return lasting_tmpdir(launch.directory, launch.variable("TMPDIR"));
+}
+
+std::string lasting_tmpdir(const std::string& directory, const std::string& named) {
   std::error_code error;
   const std::string path = std::filesystem::canonical(named, error);
   const bool is_lasting = named.starts_with('/') && !error && native::can_stage_in(path) &&
-                          !IgnoredPaths(launch.directory, "").is_temporary(child_of(path, "any"));
+                          !IgnoredPaths(directory, "").is_temporary(child_of(path, "any"));
   return is_lasting ? path : std::string();
 }
 

@@ -13,6 +13,8 @@ namespace nexa::isolation::observe {
 
 /// The job's TMPDIR if it has outlasted the job, as with `TMPDIR=$SCRATCH`; otherwise empty.
 std::string lasting_tmpdir(const Launch& launch);
+/// The same for a working directory and a value of TMPDIR.
+std::string lasting_tmpdir(const std::string& directory, const std::string& named);
 
 /// The files that a run has left behind, and that are no results.
 class ScratchFiles {

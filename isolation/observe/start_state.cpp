@@ -101,6 +101,7 @@ void list_start(JobTrace& trace, Deadline deadline) {
   if (!is_shared) roots.push_back(launch.directory);
   trace.listed = list_trees(std::move(roots), deadline, trace.before, !launch.writable.empty());
   trace.log_offset = native::entry_at(launch.output).bytes;
+  trace.errors_offset = native::entry_at(launch.errors).bytes;
 }
 
 void KeptFiles::keep(const JobTrace& trace, Deadline deadline) {

@@ -11,14 +11,15 @@ NEXA_STORED(isolation::native::FileEntry, kind, mode, bytes, inode, modified_ns,
 NEXA_STORED(isolation::native::JobUser, uid, gid, groups);
 NEXA_STORED(JobOutput, path, comparator, optional, compare, unpack, ignore_lines, print);
 NEXA_STORED(isolation::observe::PathState, entry, digest, link);
-NEXA_STORED(isolation::observe::RunResult, exit_status, files, log, hosts, begin_s, end_s);
+NEXA_STORED(isolation::observe::RunResult, exit_status, files, log, hosts, begin_s, end_s, errors);
 NEXA_STORED(isolation::observe::RunNotes, mode, ids, readings, result, next, obstacle, doubt);
 NEXA_STORED(isolation::observe::Launch, user, directory, script, arguments, variables, input,
             output, errors, rules, writable, network);
 NEXA_STORED_BY_HAND(isolation::observe::JobTrace) {
   NEXA_STORE_ALL_BUT((unobserved, notes, survey), launch, script, inputs, started_ns, ended_ns,
                      listed, before, after, overwritten, created, written_directories, read_first,
-                     contended, result, log_offset, shares_log, is_parallel, programs, doubt);
+                     contended, result, log_offset, errors_offset, shares_log, is_parallel,
+                     programs, doubt);
   // A node of release 0.3 refuses a trace with this field, which it would take for complete.
   if (serializer.is_reading() || !stored.unobserved.empty())
     serializer.field("unobserved", stored.unobserved);

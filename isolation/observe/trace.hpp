@@ -35,6 +35,7 @@ struct RunResult {
   std::vector<std::string> hosts{};  ///< the names of its nodes
   std::int64_t begin_s = 0;          ///< Unix time; zero: not known
   std::int64_t end_s = 0;
+  std::string errors{};  ///< as `log`, of a standard error that has a file of its own
 };
 
 /// What a run has read from clocks and random sources, and what a replica passes on to the next.
@@ -98,6 +99,7 @@ struct JobTrace {
   std::string contended;         ///< one of those that another task may have changed; empty: none
   RunResult result;              ///< the files that it is known to have written
   std::uint64_t log_offset = 0;  ///< where its own output begins
+  std::uint64_t errors_offset = 0;
   bool shares_log = false;
   bool is_parallel = false;        ///< its lines may come in any order
   std::set<std::string> programs;  ///< the names of those that it has run

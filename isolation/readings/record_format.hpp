@@ -30,6 +30,9 @@ enum class Mode : std::uint8_t {
   distort_again,  ///< another such clock, with longer jumps
 };
 
+inline constexpr std::array<std::string_view, 7> mode_names{
+    "record", "record_job", "replay", "shift", "shift_replay", "distort", "distort_again"};
+
 constexpr bool is_shifted(Mode mode) {
   return mode == Mode::shift || mode == Mode::shift_replay;
 }

@@ -25,14 +25,15 @@ std::string_view bytes_of_plain(const Plain& plain) {
   return {reinterpret_cast<const char*>(&plain), sizeof plain};
 }
 
-/// With its space reserved, since a write to a mapping on a full disk kills the program.
-core::Result<void> create_sized(const std::string& path, std::string_view start, std::size_t size) {
+core::Result<void> create_sized(const std::string& path, std::string_view start, std::size_t size,
+                                bool reserves = true) {
   const base::FileDescriptor file(
       ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRWXU));
   const auto length = static_cast<off_t>(size);
-  const bool is_made = file.is_open() && base::write_all(file.get(), start) &&
-                       (::fallocate(file.get(), 0, 0, length) == 0 ||
-                        (errno == EOPNOTSUPP && ::ftruncate(file.get(), length) == 0));
+  const bool is_made =
+      file.is_open() && base::write_all(file.get(), start) &&
+      ((reserves && ::fallocate(file.get(), 0, 0, length) == 0) ||
+       ((!reserves || errno == EOPNOTSUPP) && ::ftruncate(file.get(), length) == 0));
   return is_made ? core::Result<void>() : base::system_error("write", path, errno);
 }
 
@@ -82,14 +83,15 @@ Record join_chunks(const std::vector<std::string>& nodes) {
   return record;
 }
 
-core::Result<void> Recording::prepare(Mode mode, std::string_view replayed) const {
+core::Result<void> Recording::prepare(Mode mode, std::string_view replayed, bool reserves) const {
   auto done = base::make_folder(directory_);
   const auto header = std::make_unique<RecordHeader>();
   header->mode = mode;
   header->start_ns = std::time(nullptr) * second_ns;
   const std::string_view start = bytes_of_plain(*header).substr(0, offsetof(RecordHeader, starts));
   for (const std::string& node : nodes_) {
-    if (done) done = create_sized(directory_ + '/' + record_prefix + node, start, record_bytes);
+    if (done)
+      done = create_sized(directory_ + '/' + record_prefix + node, start, record_bytes, reserves);
   }
   if (done && !replayed.empty())
     done = create_sized(directory_ + '/' + replay_name, replayed, replayed.size());

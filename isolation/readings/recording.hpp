@@ -33,8 +33,10 @@ class Recording {
   Recording(std::string directory, std::vector<std::string> nodes)
       : directory_(std::move(directory)), nodes_(std::move(nodes)) {}
 
-  /// `replayed` has the streams of an earlier run, or is empty. Errors: `io`.
-  [[nodiscard]] core::Result<void> prepare(Mode mode, std::string_view replayed) const;
+  /// `replayed` has the streams of an earlier run, or is empty. A write to a mapping on a full disk
+  /// kills the program, unless this `reserves` the whole record. Errors: `io`.
+  [[nodiscard]] core::Result<void> prepare(Mode mode, std::string_view replayed,
+                                           bool reserves = true) const;
   [[nodiscard]] Record collect() const;
 
  private:

@@ -38,11 +38,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         own.foreign_lines.empty())
       std::abort();
   }
-  runs.erase(runs.begin() + witness);
-  texts.pop_back();
+  // Only two runs are judged by the lessons.
+  runs.resize(voter);
+  texts.resize(voter);
   const auto judged =
-      judge_text(Context(runs, {0}, lessons, "", true), {.has_any_order = size % 2 == 0}, texts)
-          .runs;
+      judge_text(Context(runs, {0}, lessons, ""), {.has_any_order = size % 2 == 0}, texts).runs;
   if (judged[subject].text == judged[reference].text && texts[subject] != texts[reference] &&
       judged[subject].excuses.empty())
     std::abort();

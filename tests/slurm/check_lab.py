@@ -21,10 +21,11 @@ class CheckTest(ScriptTest):
 
     def checks_of(self, *jobs, user=NOBODY):
         done = self.lab.nexa("--json", "check", "--wait", *jobs, user=user, seconds=600)
-        self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
+        self.assertIn(done.returncode, (0, 1, 6), done.stdout + done.stderr)
         document = json.loads(done.stdout)
-        self.assertEqual(done.returncode == 0,
-                         all(row["outcome"] == "confirmed" for row in document["checks"]))
+        outcomes = {row["outcome"] for row in document["checks"]}
+        self.assertEqual(done.returncode, 1 if outcomes - {"confirmed", "partly"}
+                         else 6 if "partly" in outcomes else 0)
         return document
 
     def assert_outcome(self, job, outcome, words=""):

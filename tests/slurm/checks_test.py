@@ -101,7 +101,18 @@ class ChecksTest(CheckTest):
     def test_a_file_that_varies_does_not_hide_one_that_differs(self):
         job = self.checked(WRONG_ON.format("n1") + "echo $e > e; echo $RANDOM$RANDOM > noise",
                            "-w", "n1")
-        self.assert_outcome(job, "varies", "agree against the job in e (line 1)")
+        self.assert_outcome(job, "wrong", "agree against the job on n1 in e (line 1)")
+        self.assertRegex(self.lab.nexa("check", job).stdout,
+                         r"(?s)disputed +e, line 1\n +the job: +\[338351\].*unverified +noise")
+        self.lab.succeeds("node", "pardon", "n1", "--reason", "test")
+
+    def test_a_value_that_varies_on_standard_error_is_listed_as_unverified(self):
+        for replicas in (2, 1):
+            job = self.checked("sort words > r; cat /proc/sys/kernel/random/uuid >&2", "-e%j.err")
+            row = self.assert_outcome(job, "partly", "1 file and the exit status; unverified")
+            self.assertEqual([(one["name"], one["text"]) for one in row["details"]["unverified"]],
+                             [("stderr.txt", f"[{(self.home / f'{job}.err').read_text()[:-1]}]")])
+            self.assertEqual(len(row["replicas"]), replicas)
 
     def test_a_result_that_looks_like_a_time_is_not_masked(self):
         lookalike = self.checked(WRONG_ON.format("n2") + "echo Half-life: $e s > r", "-w", "n2")

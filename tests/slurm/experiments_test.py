@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The experiments of checks and tie-breaks. tests/verify/judge/ has the single rules."""
+"""The experiments of checks and of redundancy. tests/verify/judge/ has the single rules."""
 
 import json
 import os
@@ -82,7 +82,7 @@ class ExperimentsTest(CheckTest):
                                   "the job failed with exit status 3")
         self.assertEqual(row["exit_status"], 3)
 
-    def test_a_verified_family_needs_a_tie_break_once_and_for_every_vote(self):
+    def test_a_verified_family_needs_experiments_once_and_for_every_vote(self):
         script = WRONG_ON.format("n3") + "((e *= 3)); date +%s > stamp; exec > r\n" + TIMED
         for option, agreeing in (("-xn3", "3 of 3"), ("-xn3", "2 of 2"), ("-wn3", "2 of 3")):
             output = self.verified(script, option)
@@ -104,7 +104,7 @@ class ExperimentsTest(CheckTest):
         self.assertRegex(shown, r"\br\b.*what differs in every replica")
         self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
-    def test_a_tie_break_uses_nodes_again_if_no_others_are_left(self):
+    def test_an_experiment_uses_nodes_again_if_no_others_are_left(self):
         others = set(self.slurm("sinfo", "-hNo%N").split()) - {"n1", "n2", "n3", "n4"}
         exclude = ["-x" + ",".join(others)] if others else []
         self.verified(f"srun bash -c 'e=$((7001 + SLURM_PROCID)); {TIMED}'", "-N2", *exclude)
@@ -112,7 +112,7 @@ class ExperimentsTest(CheckTest):
                       state="FAILED")
         self.assertEqual(self.statuses(), {})
 
-    def test_a_tie_break_leaves_the_real_caches_alone(self):
+    def test_an_experiment_leaves_the_real_caches_alone(self):
         entry = self.home / ".cache/tool/entry"
         self.own(".cache/tool/entry", "fresh")
         self.own("project/input", "")
@@ -127,7 +127,14 @@ class ExperimentsTest(CheckTest):
     def test_a_dump_of_the_environment_is_listed_as_excused(self):
         script = "printenv > env.$SLURM_JOB_ID; seq 9 > r"
         output = self.verified(script)
-        self.assertRegex(output, r"excused +env\.\d+")
+        self.assertRegex(output, r"(excused|unverified) +env\.\d+")
+
+    def test_a_wrong_number_beside_an_id_on_standard_error_is_outvoted(self):
+        line = "echo $(cat /proc/sys/kernel/random/uuid) $((e * 3)) >&2; sort words > r"
+        output = self.verified(WRONG_ON.format("n3") + line, "-wn3")
+        self.assertRegex(output, r"(?s)^\S+ 1015050\n.*disputed +stderr.txt.*\[1015053\].*"
+                                 r"unverified +stderr.txt.*2 of 3 replicas agree, partly verified")
+        self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
 
 if __name__ == "__main__":

@@ -87,6 +87,8 @@ HABITS = {
     "tmpdir": Habit("d=$(mktemp -d); tac in.dat > $d/r; mv $d/r .; rmdir $d"),
     "tmpdir_in_scratch": Habit("t=$(mktemp); tac in.dat > $t; cp $t $SCRATCH/r; rm $t",
                                options=LASTING_TMPDIR),
+    "result_in_tmpdir": Habit("mkdir $TMPDIR/run; tac in.dat > $TMPDIR/run/r",
+                              options=LASTING_TMPDIR),
     # Large files of an earlier run
     "overwrites_large": Habit("echo new > big.bin", BIG),
     "patches_large": Habit("echo x | dd bs=64k of=big.bin conv=notrunc status=none\n"
@@ -211,6 +213,7 @@ HABITS = {
         "scontrol -o show job $SLURM_JOB_ID | grep -Eo 'Job(Name|State)=\\S+' | xargs >> r"),
     "prints_its_job": Habit("scontrol show job $SLURM_JOB_ID; echo 1 > r", log_varies=True),
     "option_like_one_of_srun": Habit("srun echo --task-embedding 8 > r"),
+    "step_log_with_job_id": Habit("srun -o step-%j.%t tac in.dat; mv step-$SLURM_JOB_ID.0 r"),
     "labels_itself": Habit("scontrol update job=$SLURM_JOB_ID comment=half && echo 1 > r"),
     "nextflow": Habit("trap 'echo -n $? > .exitcode' EXIT; trap exit USR2; touch .command.begin\n"
                       "(tac in.dat | tee .command.out) & wait $!",

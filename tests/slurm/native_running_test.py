@@ -90,6 +90,14 @@ class RunningTest(ScriptTest):
             self.assertEqual(self.finish(job, seconds=240), "COMPLETED")
             self.assertEqual(len(list(self.home.glob(pattern))), count, script)
 
+    def test_overlapping_jobs_take_different_locks(self):
+        script = f"echo up; {self.wait}; for n in a b; do mkdir $n 2>&- && break; done; seq 3 > r$n"
+        jobs = [self.sbatch(script, VERIFY) for _ in range(2)]
+        wait_until(lambda: all("up\n" in self.output_of(job) for job in jobs), seconds=120)
+        self.gate.touch()
+        self.assertEqual({self.finish(job, seconds=240) for job in jobs}, {"COMPLETED"})
+        self.assertCountEqual([path.name for path in self.home.glob("r?")], ["ra", "rb"])
+
     def test_jobs_wait_for_the_credits_that_others_reserve(self):
         """The default credits cover two such jobs at a time."""
         script = f"{self.wait}; echo 1 > r$SLURM_JOB_ID"

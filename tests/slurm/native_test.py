@@ -52,8 +52,8 @@ class NativeTest(ScriptTest):
     def test_output_that_differs_is_reported_and_the_files_count(self):
         output = self.verified("date +%N; echo 42 > result")
         self.assertEqual((self.home / "result").read_text(), "42\n")
-        self.assertRegex(output, "accepted.*3 of 3")
-        self.assertRegex(output, "standard output")
+        self.assertRegex(output, "accepted.*3 of 3 replicas agree, partly verified")
+        self.assertRegex(output, r"unverified +stdout.txt.*\n.*line 1: \[\d{9}\]")
 
     def test_without_a_verdict_the_user_keeps_every_replica(self):
         output = self.verified("echo working; date +%N > result", state="FAILED")
@@ -73,6 +73,16 @@ class NativeTest(ScriptTest):
         self.assertEqual((elsewhere / "result").read_text(), "1\n")
         self.assertNotIn(option, self.verified(script, option))
         self.assertEqual((elsewhere / "result").read_text(), "1\n1\n")
+
+    def test_a_replica_takes_no_result_from_the_cache_that_another_has_filled(self):
+        self.own(".cache/solver/other", "")
+        self.own("project/input", "")
+        job = self.sbatch("f=~/.cache/solver/e; [ $SLURMD_NODENAME = n1 ] || sleep 3\n"
+                          "[ -s $f ] && echo cached || echo 6 | tee $f", "--nexa-redundancy=2",
+                          "-wn1", f"--chdir={self.home}/project", f"-o{self.home}/slurm-%j.out")
+        self.assertEqual(self.finish(job), "COMPLETED")
+        self.assertRegex(self.output_of(job), "(?s)^6\n.*2 of 2 replicas agree")
+        self.assertEqual((self.home / ".cache/solver/e").read_text(), "6\n")
 
     def shared_directory(self):
         directory = tempfile.TemporaryDirectory(dir="/srv")

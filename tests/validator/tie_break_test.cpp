@@ -21,12 +21,14 @@ class TieBreakReplica : public ::testing::Test {
     report(2, 2, {{.other = core::ReplicaId{1}}});
     ASSERT_EQ(next(), Purpose::tie_break);
   }
-  void report(std::uint32_t replica, std::uint64_t variant, const std::vector<Comparison>& with) {
+  void report(std::uint32_t replica, std::uint64_t variant, const std::vector<Comparison>& with,
+              bool wants_experiment = false) {
     desk_.tell(ResultReported{.job = core::JobId{1},
                               .replica = core::ReplicaId{replica},
                               .digest = test::digest_of(1, variant),
                               .comparisons = with,
-                              .wants_tie_break = true});
+                              .wants_tie_break = true,
+                              .wants_experiment = wants_experiment});
   }
   Purpose next() { return desk_.step().at(0).send.purpose; }
   const test::Said& verdict() {
@@ -55,6 +57,37 @@ TEST_F(TieBreakReplica, BlamesNobodyForWhatMayBeChance) {
   report(3, 3, {like(2)});
   EXPECT_EQ(verdict().verdict.canonical.value, 2U);
   EXPECT_EQ(verdict().of(1).state, ReplicaState::inconclusive);
+}
+
+TEST_F(TieBreakReplica, IsFollowedByALimitedNumberOfExperiments) {
+  for (std::uint32_t replica = 3; replica < 3 + most_experiments; ++replica) {
+    if (replica != 3) {
+      ASSERT_EQ(next(), Purpose::experiment);
+    }
+    desk_.place(1, replica, {3});
+    report(replica, replica, {}, true);
+  }
+  EXPECT_EQ(next(), Purpose::quorum);
+}
+
+TEST_F(TieBreakReplica, AnUntouchedResultIsCanonicalWhateverItsDigest) {
+  for (const std::uint32_t job : {2U, 3U}) {
+    desk_.submit(job, test::rules_of(RedundancyPolicy::fixed, 2, 2));
+    for (const std::uint32_t replica : {1U, 2U}) {
+      desk_.step();
+      desk_.place(job, replica, {replica});
+    }
+    const bool is_smaller = test::digest_of(job, 1) < test::digest_of(job, 2);
+    const Comparison equal = like(1);
+    desk_.report(job, 1, is_smaller ? 2 : 1);
+    desk_.tell(ResultReported{.job = core::JobId{job},
+                              .replica = core::ReplicaId{2},
+                              .digest = test::digest_of(job, is_smaller ? 1 : 2),
+                              .comparisons = {&equal, 1},
+                              .is_recorded = job == 2});
+    desk_.step();
+    EXPECT_EQ(desk_.verdicts.at(job).verdict.canonical.value, job - 1);
+  }
 }
 
 TEST_F(TieBreakReplica, IsNotOutvoted) {

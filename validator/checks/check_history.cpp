@@ -109,7 +109,7 @@ std::vector<Fact> CheckHistory::add(const DecidedCheck& check, core::Time now) {
   }
   if (outcome == Outcome::varies) {
     note_variation(check.family);
-  } else if (outcome == Outcome::confirmed) {
+  } else if (is_reproduced(outcome)) {
     ++family.confirmed_run;
     if (++family.clean_run == confirmations_to_forget_loser) family.last_loser.reset();
     family.fruitless_run = 0;

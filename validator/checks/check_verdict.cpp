@@ -25,6 +25,10 @@ Ruling unchecked(Obstacle obstacle) {
   return {.outcome = Outcome::unchecked, .obstacle = obstacle};
 }
 
+Ruling reproduced_by(const Finding& finding) {
+  return {.outcome = finding.is_partial ? Outcome::partly : Outcome::confirmed};
+}
+
 Ruling wrong_if(bool is_wrong) {
   return {.outcome = is_wrong ? Outcome::wrong : Outcome::differs};
 }
@@ -55,13 +59,13 @@ Ruling rule_without_third_node(std::span<const Finding> findings, const FamilyRe
 Ruling rule_on_votes(std::span<const Finding> findings, const FamilyRecord& family) {
   if (findings.empty()) return {};
   const Finding& first = findings[0];
-  if (first.matches_job) return {.outcome = Outcome::confirmed};
+  if (first.matches_job) return reproduced_by(first);
   if (first.obstacle != Obstacle::none) return unchecked(first.obstacle);
   if (findings.size() == 1) return {};
   const Finding& second = findings[1];
   if (!second.has_run) return rule_without_third_node(findings, family);
   if (second.matches_job) {
-    Ruling ruling{.outcome = Outcome::confirmed};
+    Ruling ruling = reproduced_by(second);
     const bool is_wrong =
         !first.may_be_harmless && first.is_on_like_node && trusts_view(family, first);
     if (!second.matches_first) ruling.first_replica = wrong_if(is_wrong).outcome;

@@ -9,6 +9,7 @@
 
 #include "core/ids.hpp"
 #include "core/time.hpp"
+#include "validator/purpose.hpp"
 
 // A check repeats an ordinary job that has ended. nexad and the simulator decide it with this code.
 
@@ -23,9 +24,14 @@ constexpr bool is_check(core::JobId id) {
 /// What Slurm calls the replicas of jobs that the site has drawn.
 inline constexpr std::string_view sample_job_name = "nexa-sample";
 
-enum class Outcome : std::uint8_t { pending, confirmed, wrong, differs, varies, unchecked };
-inline constexpr std::array<std::string_view, 6> outcome_names{"pending", "confirmed", "wrong",
-                                                               "differs", "varies",    "unchecked"};
+enum class Outcome : std::uint8_t { pending, confirmed, wrong, differs, varies, unchecked, partly };
+inline constexpr std::array<std::string_view, 7> outcome_names{
+    "pending", "confirmed", "wrong", "differs", "varies", "unchecked", "partly"};
+
+/// Whether another node has reproduced a result of the job, and no value is disputed.
+constexpr bool is_reproduced(Outcome outcome) {
+  return outcome == Outcome::confirmed || outcome == Outcome::partly;
+}
 
 /// Why a job is `unchecked`.
 enum class Obstacle : std::uint8_t {
@@ -62,7 +68,6 @@ constexpr std::string_view name_of(Obstacle obstacle) {
 /// they count as the second replica, and the last one reports for all.
 enum class Experiment : std::uint8_t { none, undecided, last };
 inline constexpr std::array<std::string_view, 3> experiment_names{"none", "undecided", "last"};
-inline constexpr std::size_t most_experiments = 4;
 
 /// How one replica compares with the job, and with the first replica.
 struct Finding {
@@ -81,6 +86,7 @@ struct Finding {
   Experiment experiment = Experiment::none;
   bool may_be_chance = false;      ///< the differing values are short enough to agree by chance
   bool is_on_first_nodes = false;  ///< for want of others, it shares a node with the first replica
+  bool is_partial = false;         ///< with `matches_job`: some values are unverified
   friend bool operator==(const Finding&, const Finding&) = default;
 };
 

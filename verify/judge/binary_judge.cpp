@@ -35,7 +35,7 @@ class RegionFinder {
       : context_(context), files_(files), first_(files[reference]) {}
 
   /// Those with differences. It gives up on a file with many.
-  [[nodiscard]] std::vector<Region> find() const {
+  [[nodiscard]] std::vector<Region> find() {
     constexpr std::size_t most_differences = 20'000;
     std::vector<Region> regions;
     std::size_t end = 0;
@@ -44,13 +44,16 @@ class RegionFinder {
       ++count;
       auto region = unix_time_at(at, end);
       if (!region) region = text_at(at, end);
-      if (!region) region = duration_at(at, end);
+      other_differences_ += region ? 0U : 1U;
       if (!region) continue;
       regions.push_back(*region);
       at = (end = region->begin + region->size) - 1;
     }
     return regions;
   }
+
+  /// After `find`: the number of differing bytes in no region.
+  [[nodiscard]] std::size_t other_differences() const { return other_differences_; }
 
  private:
   template <class Holds>
@@ -94,18 +97,10 @@ class RegionFinder {
     return end - begin < shortest ? std::nullopt : std::optional(Region{begin, end - begin});
   }
 
-  [[nodiscard]] std::optional<Region> duration_at(std::size_t at, std::size_t least) const {
-    return search(at, least, 8, Region::Type::real, [this](const Region& region) {
-      return holds_for_all([&](const std::string& file) {
-        const double value = Field{region.text_in(file)}.value();
-        return value > 1e-8 && value < 1e10;
-      });
-    });
-  }
-
   const Context& context_;
   std::span<const std::string> files_;
   const std::string& first_;
+  std::size_t other_differences_ = 0;
 };
 
 /// A word, which makes the place a part of a line's shape.
@@ -125,7 +120,11 @@ TextJudgement judge_binary(const Context& context, TextRules rules,
   rules.allows_clock = std::all_of(files.begin(), files.end(),
                                    [&](const auto& file) { return file.size() == first.size(); });
   if (!rules.allows_clock) return judge_text(context, rules, files);
-  const std::vector<Region> regions = RegionFinder(context, files).find();
+  RegionFinder finder(context, files);
+  const std::vector<Region> regions = finder.find();
+  // Among many numbers that differ, some look like text by chance. Checksums are few.
+  constexpr std::size_t most_per_region = 64;
+  rules.allows_clock = finder.other_differences() <= most_per_region * regions.size();
   std::vector<std::string> texts;
   for (const std::string& file : files) {
     std::string& text = texts.emplace_back();

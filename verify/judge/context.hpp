@@ -16,12 +16,8 @@ namespace nexa::verify::judge {
 /// What all files of one judgement share. Its arguments must outlive it.
 struct Context {
   Context(std::span<const Run> all, std::set<std::int64_t> offsets, const Lessons& lessons,
-          std::string_view script, bool has_tie_break = false)
-      : runs(all),
-        splitter(all),
-        dates(all[reference], std::move(offsets)),
-        remembered(lessons),
-        is_tie_break(has_tie_break) {
+          std::string_view script)
+      : runs(all), splitter(all), dates(all[reference], std::move(offsets)), remembered(lessons) {
     for (const Field& field : splitter.split(script)) constants.insert(field.text);
   }
 
@@ -32,11 +28,23 @@ struct Context {
     });
   }
 
+  /// Not a repeat, such as that on the job's own nodes.
+  [[nodiscard]] bool is_witness(std::size_t run) const {
+    return run == voter || (run > voter && runs[run].mode >= Mode::shift);
+  }
+
+  /// No vote counts then, since timings cannot be told from results.
+  [[nodiscard]] bool has_failed_experiment() const {
+    return std::ranges::any_of(runs, [this](const Run& run) {
+      return run.mode >= Mode::shift && run.exit_status != runs[reference].exit_status &&
+             run.exit_status != runs[subject].exit_status;
+    });
+  }
+
   std::span<const Run> runs;
   FieldSplitter splitter;
   Dates dates;
   const Lessons& remembered;
-  bool is_tie_break;
   std::set<std::string_view> constants;  ///< the fields of the job's script
 };
 

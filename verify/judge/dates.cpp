@@ -87,28 +87,6 @@ bool Dates::is_own_time(const Field& field, const Run& run) const {
          });
 }
 
-bool Dates::is_distorted_time(const Field& from, const Field& to, const Run& run) const {
-  constexpr std::int64_t fastest_rate = 5;
-  constexpr std::int64_t jumps_s = 600;
-  const auto is_within = [this](const Field& field, std::int64_t begin, std::int64_t length) {
-    constexpr std::int64_t margin_s = 60 + slack_s;  // it may have no seconds
-    const std::size_t size = field.text.size();
-    const bool is_compact = std::ranges::all_of(field.text, base::is_digit) &&
-                            (size == 6 || size == 14);  // [YYYYMMDD]hhmmss
-    if (!is_compact && field.form != Form::time) return false;
-    const std::int64_t seconds = is_compact ? two_digits(field.text, size - 4) * hour_s +
-                                                  two_digits(field.text, size - 2) * 60 +
-                                                  two_digits(field.text, size)
-                                            : time_of_day(field.text).seconds;
-    return std::ranges::any_of(offsets_, [&](std::int64_t ahead) {
-      return modulo(seconds - ahead - begin + margin_s, day_s / 2) <= length + 2 * margin_s;
-    });
-  };
-  const std::int64_t length = first_.end_s - first_.begin_s;
-  return run.begin_s != 0 && length <= hour_s && is_within(from, first_.begin_s, length) &&
-         is_within(to, run.begin_s + shift_s, fastest_rate * (run.end_s - run.begin_s) + jumps_s);
-}
-
 void Dates::add_parts(std::int64_t from, std::int64_t to, bool with_time) const {
   const auto add = [&](std::initializer_list<const char*> formats) {
     for (const char* const format : formats)

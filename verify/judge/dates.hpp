@@ -25,9 +25,6 @@ class Dates {
   enum class Match : std::uint8_t { none, weak, strong };
   /// Whether `to` is a field of the first run, advanced by the shift of `Mode::shift`.
   [[nodiscard]] Match match_shift(const Field& from, const Field& to) const;
-  /// For a run that did not replay the first one's clock, and may have started much later: whether
-  /// `from` is a time of day in the first run, and `to` one in that run by its distorted clock.
-  [[nodiscard]] bool is_distorted_time(const Field& from, const Field& to, const Run& run) const;
 
  private:
   [[nodiscard]] int count_shifted_parts(std::string_view from, std::string_view to) const;

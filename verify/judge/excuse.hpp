@@ -7,7 +7,7 @@
 
 namespace nexa::verify::judge {
 
-/// Why a difference does not count. `Lessons` store these numbers.
+/// Why a value that differs is not disputed. `Lessons` store these numbers.
 enum class Cause : std::uint8_t {
   none,
   host,
@@ -21,7 +21,10 @@ enum class Cause : std::uint8_t {
   metadata,  ///< of a known format
   rule,      ///< the user's
   site,      ///< what Slurm adds, and what `ls -l` shows of a private copy
-  varies,    ///< the line differs in both replicas and their tie-break
+  // The values with the following causes are unverified.
+  varies,
+  progress,  ///< a timer has written the row at another step than in the other runs
+  not_compared,
 };
 
 /// Its identifier in JSON.
@@ -44,16 +47,20 @@ std::string to_bytes(const Lessons& lessons);
 /// Empty if they are damaged or of another version. New experiments then replace them.
 Lessons parse_lessons(std::string_view bytes);
 
-/// The lines of one shape that are excused for one cause.
+/// The lines of one shape whose values have one state, for one cause.
 struct Excuse {
   Cause cause = Cause::none;
   std::string member{};        ///< of an archive
   std::uint64_t line = 0;      ///< of the first, from 1; zero: it concerns the whole file
   std::uint64_t count = 1;     ///< of lines
   std::string text{};          ///< the subject's first line, with the excused fields in brackets
+  std::string other{};         ///< the same of the reference, unless the fields are excused
   bool is_remembered = false;  ///< from an earlier job of the family
   bool is_doubtful = false;    ///< a field may be random, which a second shifted run shows
 };
+
+/// A line as an `Excuse` quotes it.
+std::string shortened(std::string_view line);
 
 /// The subject's differences that nothing excuses.
 struct Remainder {

@@ -1,7 +1,7 @@
 #include "verify/judge/excused_text.hpp"
 
 #include <algorithm>
-#include <unordered_set>
+#include <cctype>
 
 namespace nexa::verify::judge {
 namespace {
@@ -26,6 +26,23 @@ class EditedLine {
 std::string_view text_of(std::span<const Field> fields) {
   return fields.empty() ? std::string_view()
                         : std::string_view(fields.front().text.begin(), fields.back().text.end());
+}
+
+/// The part of a line that has these fields, or that follows those `before` it. It includes
+/// adjoining letters and digits, since the pieces of two random names can agree by chance.
+std::string_view whole_value(std::string_view line, std::span<const Field> fields,
+                             const Field* before) {
+  const char* begin = fields.empty() ? before == nullptr ? line.begin() : before->text.end()
+                                     : fields.front().text.begin();
+  const char* end = fields.empty() ? begin : fields.back().text.end();
+  const auto is_joined = [&](const char* at) {
+    return at != line.begin() && at != line.end() &&
+           std::isalnum(static_cast<unsigned char>(at[-1])) != 0 &&
+           std::isalnum(static_cast<unsigned char>(*at)) != 0;
+  };
+  while (is_joined(begin)) --begin;
+  while (is_joined(end)) ++end;
+  return {begin, end};
 }
 
 bool has_clock(const LineEvidence& evidence) {
@@ -68,25 +85,18 @@ class TextExcuser {
       add_lines_from(++position_);
     }
     check_order(partners);
-    if (std::ranges::count(result_.excuses, Cause::varies, &Excuse::cause) != 0)
-      result_.has_computed = false;
+    result_.partners = partners;
     return std::move(result_);
   }
 
  private:
   void note_excuse(Cause cause, std::uint64_t shape, std::string_view text, bool is_evident) {
-    constexpr std::size_t longest_text = 160;
     if (run_ != subject) return;
     const auto [known, is_new] = listed_.try_emplace({shape, cause}, result_.excuses.size());
     if (!is_new) return void(++result_.excuses[known->second].count);
-    std::string shown;
-    for (const char c : text.substr(0, text.find_last_not_of(" \r\n") + 1)) {
-      if (shown.size() < longest_text && (c != ' ' || !(shown.empty() || shown.ends_with(' '))))
-        shown += c;
-    }
     result_.excuses.push_back({.cause = cause,
                                .line = position_ + 1,
-                               .text = std::move(shown),
+                               .text = shortened(text),
                                .is_remembered = !is_evident && evidence_.is_remembered()});
   }
 
@@ -97,38 +107,61 @@ class TextExcuser {
     result_.remainder |= remainder;
   }
 
+  /// `first` is a line that the run lacks, or `own` one that the reference lacks.
+  void note_lines(std::uint64_t shape, std::string_view first, std::string_view own,
+                  Remainder weight) {
+    LineDifference& lines = result_.lines[shape];
+    if (lines.count++ == 0) lines.own_line = position_;
+    lines.digest += hash_number(hash_text(1, first), hash_text(2, own));
+    lines.surplus += own.empty() ? -1 : 1;
+    if (lines.first.empty()) lines.first = first;
+    if (lines.own.empty()) lines.own = own;
+    lines.weight |= weight;
+  }
+
+  void note_value(const ValueDifference& value) {
+    std::vector<ValueDifference>& values = result_.values;
+    const bool is_same_word = !values.empty() && values.back().line == value.line &&
+                              values.back().first.end() > value.first.begin();
+    if (!is_same_word) {
+      if (values.size() < most_values) values.push_back(value);
+      return;
+    }
+    ValueDifference& joined = values.back();
+    joined.first = {joined.first.begin(), std::max(joined.first.end(), value.first.end())};
+    joined.own = {joined.own.begin(), std::max(joined.own.end(), value.own.end())};
+    joined.is_number = false;
+    joined.weight |= value.weight;
+  }
+
+  /// No other run has the values in a row that a timer has written at another step.
+  void note_progress(std::uint64_t shape, std::string_view own) {
+    note_excuse(context_.has_computed(own, Form::number) ? Cause::progress : Cause::line_count,
+                shape, own, false);
+  }
+
   /// A program with timings may write a line only when it has been slow.
   bool excuse_count(const SplitText& text, std::size_t line) {
     const std::uint64_t shape = text.shapes[line];
     const bool is_blank = text.lines[line].find_first_not_of(" \r\n") == std::string_view::npos;
     if (rules_.allows_clock &&
         (evidence_.is_counted_by_clock(shape) || (is_blank && evidence_.has_timings()))) {
-      note_excuse(Cause::line_count, shape, text.lines[line], false);
+      &text == &own_ ? note_progress(shape, text.lines[line])
+                     : note_excuse(Cause::line_count, shape, text.lines[line], false);
       return true;
     }
-    // No experiment shortens `sleep`, so none shows that a repetition is independent of duration.
-    const bool may_follow_duration = evidence_.has_timings() || is_in_both(text.lines[line]);
-    note_difference(may_follow_duration ? Remainder() : plain_difference,
-                    evidence_.has_varying_count(shape));
+    const Remainder weight = evidence_.has_timings() ? Remainder() : plain_difference;
+    note_difference(weight, evidence_.has_varying_count(shape));
+    &text == &own_ ? note_lines(shape, {}, text.lines[line], weight)
+                   : note_lines(shape, text.lines[line], {}, weight);
     return false;
-  }
-
-  bool is_in_both(std::string_view line) {
-    if (!common_lines_) {
-      const std::unordered_set<std::string_view> first(first_.lines.begin(), first_.lines.end());
-      common_lines_.emplace();
-      for (const std::string_view own : own_.lines) {
-        if (first.contains(own)) common_lines_->insert(own);
-      }
-    }
-    return common_lines_->contains(line);
   }
 
   /// Notes a progress line whose values differ from those of other runs at the same step.
   bool is_contradicted() {
-    if (!evidence_.is_contradicted(run_, position_)) return false;
+    if (run_ != subject || !evidence_.is_contradicted(position_)) return false;
     note_difference({}, false);
-    result_.contradicted_lines.insert(own_.lines[position_]);
+    note_lines(contradicted_rows, {}, own_.lines[position_], {});
     return true;
   }
 
@@ -150,15 +183,15 @@ class TextExcuser {
     const std::string_view first = first_.lines[line];
     const std::string_view own = own_.lines[position_];
     const std::uint64_t shape = own_.shapes[position_];
-    if (run_ == subject && !result_.has_computed && !evidence_.is_progress(line))
-      note_computed(line);
+    if (run_ == subject && !evidence_.is_progress(line)) note_computed(line);
     if (own == first) return void(result_.text += first);
     if (is_contradicted()) return void(result_.text += own);
     if (rules_.allows_clock && evidence_.is_counted_by_clock(shape) &&
         (shape == first_.shapes[line]
              ? evidence_.is_progress(line) || evidence_.is_earlier_state(line, own)
              : evidence_.is_counted_by_clock(first_.shapes[line]) && first.ends_with('\r'))) {
-      note_excuse(Cause::line_count, shape, own, false);
+      const bool is_compared = shape == first_.shapes[line] && !evidence_.is_progress(line);
+      is_compared ? note_excuse(Cause::line_count, shape, own, false) : note_progress(shape, own);
       result_.text += first;
     } else {
       add_changed(line, own);
@@ -167,6 +200,12 @@ class TextExcuser {
 
   /// The words beside a field that describes the run are its label.
   void note_computed(std::size_t line) {
+    // A few lines of each shape, so that a long table hides no result after it.
+    constexpr std::size_t most_lines = 8;
+    constexpr std::size_t most_numbers = 10'000;
+    const bool is_sampled =
+        result_.numbers.size() < most_numbers && sampled_[first_.shapes[line]]++ < most_lines;
+    if (result_.has_computed && !is_sampled) return;
     const Fields fields = context_.splitter.split(first_.lines[line]);
     const LineEvidence evidence = evidence_.of_line(line, fields);
     bool describes_run = false;
@@ -180,11 +219,14 @@ class TextExcuser {
         describes_run = true;
       } else if (field.form != Form::mark && !context_.constants.contains(field.text)) {
         has_word = true;
-        has_number = has_number || (field.form == Form::number && field.value() != 0 &&
-                                    !context_.dates.is_part(field));
+        if (field.form != Form::number || field.value() == 0) continue;
+        const bool may_be_date = context_.dates.is_part(field);
+        has_number = has_number || !may_be_date;
+        if (is_sampled && !(describes_run && may_be_date))
+          result_.numbers.push_back({.line = line, .field = i, .first = field.text});
       }
     }
-    result_.has_computed = describes_run ? has_number : has_word;
+    result_.has_computed = result_.has_computed || (describes_run ? has_number : has_word);
   }
 
   [[nodiscard]] Remainder remainder_of(const Change& change, const LineEvidence& evidence) const {
@@ -203,7 +245,8 @@ class TextExcuser {
                              (!is_short && context_.dates.is_part(from));
     if (is_rounding(change) || may_be_date) return {};
     const bool is_share = has_clock(evidence) && from.value() <= 100 && from.last_place() > 5e-3;
-    const bool is_precise = from.form == Form::word || (!is_short && !is_share);
+    const bool is_precise =
+        from.form == Form::word || from.form == Form::identifier || (!is_short && !is_share);
     return {.is_precise = is_precise, .is_apart_from_clock = is_precise || !has_clock(evidence)};
   }
 
@@ -213,26 +256,22 @@ class TextExcuser {
     const LineEvidence evidence = evidence_.of_line(line, from);
     const std::vector<Change> changes = changes_between(from, to);
     EditedLine edited(own);
-    // A subject and its witness must not differ by the padding of what is excused.
-    EditedLine respaced(first_.lines[line]);
-    bool is_respaced = context_.is_tie_break && !rules_.tolerance && !changes.empty();
     std::map<Cause, std::pair<EditedLine, bool>> shown;
     bool is_excused = true;
     bool is_doubtful = false;
     if (changes.empty()) {
       is_excused = rules_.allows_clock && evidence.back().lesson.cause == Cause::clock;
       if (is_excused) shown.try_emplace(Cause::clock, own, false);
-      if (!is_excused) note_difference({}, evidence.back().varies);
+      if (!is_excused) {
+        note_difference({}, evidence.back().varies);
+        note_value({line, position_, from.size(), first_.lines[line], own});
+      }
     }
     for (const Change& change : changes) {
-      if (run_ == witness && evidence[change.at].is_undisputed) {
-        edited.replace(text_of(change.to), text_of(change.from));
-        continue;
-      }
       const Cause evident = evident_cause(change, context_.runs[run_], context_);
       const Cause cause = evident != Cause::none ? evident : shown_cause(from, change, evidence);
       if (cause != Cause::none && (cause != Cause::clock || rules_.allows_clock) &&
-          ((cause != Cause::rounding && cause != Cause::varies) || rules_.allows_rounding)) {
+          (cause != Cause::rounding || rules_.allows_rounding)) {
         edited.replace(text_of(change.to), text_of(change.from));
         is_doubtful = is_doubtful || (cause == Cause::clock && evidence[change.at].is_doubtful);
         shown.try_emplace(cause, own, evident != Cause::none)
@@ -241,19 +280,28 @@ class TextExcuser {
         continue;
       }
       is_excused = false;
-      is_respaced = is_respaced && change.is_single();
-      respaced.replace(text_of(change.from), text_of(change.to));
-      if (!is_tolerated(change, rules_.tolerance)) {
-        note_difference(remainder_of(change, evidence),
-                        evidence[change.at].varies || evidence[change.at].is_unscaled);
-      }
+      if (is_tolerated(change, rules_.tolerance)) continue;
+      const Remainder weight = remainder_of(change, evidence);
+      note_difference(weight, evidence[change.at].varies || evidence[change.at].is_unscaled);
+      const auto before = [](const Fields& all, std::span<const Field> fields) {
+        return fields.data() == all.data() ? nullptr : fields.data() - 1;
+      };
+      ValueDifference value{line,
+                            position_,
+                            change.at,
+                            whole_value(first_.lines[line], change.from, before(from, change.from)),
+                            whole_value(own, change.to, before(to, change.to)),
+                            false,
+                            weight};
+      value.is_number = change.is(Form::number) && value.first.starts_with(change.from[0].text) &&
+                        value.own.starts_with(change.to[0].text);
+      note_value(value);
     }
     for (const auto& [cause, example] : shown)
       note_excuse(cause, first_.shapes[line], example.first.text(), example.second);
     if (is_doubtful && run_ == subject)
       result_.excuses[listed_.at({first_.shapes[line], Cause::clock})].is_doubtful = true;
-    result_.text +=
-        is_excused ? std::string(first_.lines[line]) : (is_respaced ? respaced : edited).text();
+    result_.text += is_excused ? std::string(first_.lines[line]) : edited.text();
   }
 
   /// Lines with a timing may be sorted by it.
@@ -272,6 +320,11 @@ class TextExcuser {
     if (std::is_sorted(untimed.begin(), untimed.end()))
       return note_excuse(Cause::line_order, 0, own_.lines[position_], true);
     note_difference({}, false);
+    note_lines(reordered_lines, {}, own_.lines[position_], {});
+    for (const std::size_t own : untimed) {
+      result_.lines[reordered_lines].digest =
+          hash_number(result_.lines[reordered_lines].digest, own);
+    }
     result_.text.clear();
     for (const std::string_view line : own_.lines) result_.text += line;
   }
@@ -285,7 +338,7 @@ class TextExcuser {
   std::size_t position_ = 0;  ///< in `own_`
   ExcusedText result_;
   std::map<std::pair<std::uint64_t, Cause>, std::size_t> listed_;
-  std::optional<std::unordered_set<std::string_view>> common_lines_;
+  std::map<std::uint64_t, std::size_t> sampled_;  ///< counts the lines of each shape
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "validator/compare/tolerance.hpp"
+#include "verify/judge/difference.hpp"
 #include "verify/judge/text_evidence.hpp"
 
 namespace nexa::verify::judge {
@@ -18,10 +19,13 @@ struct TextRules {
   bool has_any_order = false;
   bool is_shared = false;  ///< other jobs may have added lines to the subject's
   bool allows_clock = true;
-  bool allows_rounding = true;  ///< and lines that vary
+  bool allows_rounding = true;  ///< and votes on single values
   /// The user's. A difference within it stays in the text, but is not in the `Remainder`.
   std::optional<validator::compare::Tolerance> tolerance{};
 };
+
+/// A text with so many differing values is voted on as a whole.
+inline constexpr std::size_t most_values = 500'000;
 
 /// One run's text, with the reference's version of all that is excused.
 struct ExcusedText {
@@ -32,8 +36,11 @@ struct ExcusedText {
   std::uint64_t differences = 0;
   std::uint64_t first_difference = 0;  ///< a line, from 1
   bool has_computed = false;           ///< a field is equal that is no constant of the script
-  /// Progress lines that another run contradicts, in a column that two runs repeat step by step.
-  std::set<std::string_view> contradicted_lines;
+  Partners partners;
+  std::vector<ValueDifference> values;            ///< by line; at most `most_values`
+  std::map<std::uint64_t, LineDifference> lines;  ///< by shape
+  /// Of the subject: some of the reference's numbers that are neither excused nor the script's.
+  std::vector<ValueDifference> numbers;
   std::vector<std::string_view> foreign_lines;  ///< of a shared text; they are left out
   bool has_foreign_lines_between = false;       ///< and not only at its start
 };

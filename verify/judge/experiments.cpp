@@ -17,12 +17,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> variation
     {"timing", "a result that depends on elapsed time: use --nexa-check=replay"},
 }};
 
-constexpr std::size_t second_replica = 2;
-
-/// Whether a run equals `other` wherever the second replica differs from the first.
+/// Whether a run equals `other` wherever the voter differs from the reference.
 bool agrees_where_varied(const Judgement& judgement, std::size_t run, std::size_t other) {
-  return std::none_of(judgement.parts.begin(), judgement.parts.end(), [&](const Part& part) {
-    return part.differs(second_replica) && part.differs(run, other);
+  return std::ranges::none_of(judgement.parts, [&](const Part& part) {
+    return part.differs(voter) && part.differs(run, other);
   });
 }
 
@@ -37,6 +35,68 @@ bool leaves_doubt(const Judgement& judgement, std::size_t run) {
   });
 }
 
+Standing standing_of(const Judgement& judgement) {
+  const Votes votes = judgement.votes();
+  if (!votes.disputed.empty()) return Standing::outvoted;
+  if (votes.is_open) return Standing::open;
+  if (!judgement.has_result())
+    return votes.unverified.empty() ? Standing::no_result : Standing::varies;
+  return votes.unverified.empty() && judgement.uncovered.empty() ? Standing::confirmed
+                                                                 : Standing::partly;
+}
+
+/// The experiment that may still excuse a difference, or show that runs agree on it by chance.
+std::optional<Mode> next_experiment(const Judgement& judgement, std::span<const Mode> modes) {
+  const bool is_replay = modes[reference] == Mode::replay;
+  if (modes.size() == voter) {
+    if (!judgement.votes().is_open) return std::nullopt;
+    return is_replay ? Mode::replay : Mode::shift;
+  }
+  if (modes[voter] != Mode::shift || std::ranges::count(modes, Mode::shift) > 1 ||
+      judgement.has_failed_experiment || std::ranges::contains(modes, Mode::shift_replay))
+    return std::nullopt;
+  const Votes votes = judgement.votes();
+  const Remainder left = judgement.remainder();
+  if (!std::ranges::contains(modes, Mode::distort))
+    return left.is_steady || votes.is_contested() ? std::optional(Mode::distort) : std::nullopt;
+  // A measurement may have kept its value by chance, or nearly so.
+  const bool may_be_share =
+      !votes.weight.is_precise && std::ranges::any_of(judgement.parts, [](const Part& part) {
+        return part.votes.is_contested() &&
+               std::ranges::contains(part.excuses, Cause::clock, &Excuse::cause);
+      });
+  const bool is_weak = votes.is_contested() && (!votes.weight.is_apart_from_clock || may_be_share);
+  const bool may_be_timing = left.varies && judgement.agree(voter, reference);
+  if ((is_weak || may_be_timing) && !std::ranges::contains(modes, Mode::distort_again))
+    return Mode::distort_again;
+  if (votes.disputed.empty() && std::ranges::any_of(judgement.parts, has_doubtful_excuse))
+    return Mode::shift;
+  return std::nullopt;
+}
+
+Conclusion variation_of(const Judgement& judgement, std::span<const Mode> modes, bool names_cause) {
+  const std::size_t last = modes.size() - 1;
+  const auto varies = [](Variation why, std::size_t run = voter) {
+    return Conclusion{.standing = Standing::varies, .variation = why, .varying_run = run};
+  };
+  if (last == reference) {
+    // The family's lessons do not hold the cause.
+    if (names_cause) return {.next = modes[reference] == Mode::replay ? Mode::replay : Mode::shift};
+    return varies(Variation::unknown, subject);
+  }
+  if (modes[voter] != Mode::shift) return varies(Variation::race);
+  if (std::ranges::count(modes, Mode::shift) > 1) return varies(Variation::race, last);
+  if (judgement.has_failed_experiment) return varies(Variation::unknown, subject);
+  if (judgement.agree(voter, reference))
+    return varies(Variation::timing, judgement.agree(last, reference) ? subject : last);
+  if (last != voter && agrees_where_varied(judgement, last, reference))
+    return varies(Variation::random_bytes);
+  if (!std::ranges::contains(modes, Mode::shift_replay))
+    return names_cause ? Conclusion{.next = Mode::shift_replay} : varies(Variation::unknown);
+  return varies(agrees_where_varied(judgement, last, voter) ? Variation::clock_seed
+                                                            : Variation::race);
+}
+
 }  // namespace
 
 std::string_view name_of(Variation variation) {
@@ -48,45 +108,12 @@ std::string_view explanation_of(Variation variation) {
 }
 
 Conclusion conclude(const Judgement& judgement, std::span<const Mode> modes, bool names_cause) {
-  const bool is_shifted_again = std::ranges::count(modes, Mode::shift) > 1;
-  const std::size_t last = modes.size() - 1;
-  const auto varies = [](Variation why, std::size_t run = second_replica) {
-    return Conclusion{.variation = why, .varying_run = run};
-  };
-  const auto reproduced_by = [&](std::size_t run) {
-    if (!is_shifted_again && std::ranges::any_of(judgement.parts, has_doubtful_excuse))
-      return Conclusion{.next = Mode::shift};
-    return leaves_doubt(judgement, last) ? varies(Variation::race, last)
-                                         : Conclusion{.reproduced_by = run};
-  };
-  if (judgement.agree(subject, reference)) return reproduced_by(reference);
-  const bool is_replay = modes[reference] == Mode::replay;
-  if (modes.size() == 2) return {.next = is_replay ? Mode::replay : Mode::shift};
-  if (judgement.agree(subject, second_replica)) return reproduced_by(second_replica);
-  const bool is_repeated = judgement.agree(second_replica, reference);
-  if (is_replay) return is_repeated ? Conclusion() : varies(Variation::race);
-
-  const auto has = [&](Mode mode) { return std::count(modes.begin(), modes.end(), mode) != 0; };
-  const Remainder left = judgement.remainder();
-  if (is_shifted_again) return varies(Variation::race, last);
-  if (left.is_steady && modes.size() == 3) return {.next = Mode::distort};
-  // A measurement may have kept its value by chance, or nearly so.
-  const bool may_be_share =
-      !left.is_precise && std::ranges::any_of(judgement.differing(subject), [](const Part* part) {
-        return std::ranges::count(part->excuses, Cause::clock, &Excuse::cause) != 0;
-      });
-  if (is_repeated && (left.varies || !left.is_apart_from_clock || may_be_share) &&
-      !has(Mode::distort_again))
-    return {.next = Mode::distort_again};
-  if (is_repeated && !left.varies) return {};
-  if (is_repeated)
-    return varies(Variation::timing, judgement.agree(last, reference) ? subject : last);
-  if (last != second_replica && agrees_where_varied(judgement, last, reference))
-    return varies(Variation::random_bytes);
-  if (!has(Mode::shift_replay))
-    return names_cause ? Conclusion{.next = Mode::shift_replay} : varies(Variation::unknown);
-  return varies(agrees_where_varied(judgement, last, second_replica) ? Variation::clock_seed
-                                                                     : Variation::race);
+  if (const auto next = next_experiment(judgement, modes)) return {.next = next};
+  const Standing standing = standing_of(judgement);
+  if (standing == Standing::varies ||
+      (standing != Standing::outvoted && leaves_doubt(judgement, modes.size() - 1)))
+    return variation_of(judgement, modes, names_cause);
+  return {.standing = standing};
 }
 
 }  // namespace nexa::verify::judge

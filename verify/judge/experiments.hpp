@@ -16,12 +16,21 @@ std::string_view name_of(Variation variation);
 /// For a person.
 std::string_view explanation_of(Variation variation);
 
-/// What the runs so far say about the subject.
+/// What the states of its values say about the subject.
+enum class Standing : std::uint8_t {
+  open,       ///< a difference needs a further run, or cannot be judged
+  confirmed,  ///< all values are equal or excused, and one is a result
+  partly,     ///< some are unverified, beside a confirmed result
+  outvoted,   ///< one is disputed, whatever else varies
+  varies,     ///< some are unverified, and no result is confirmed
+  no_result,  ///< nothing is left to compare
+};
+
 struct Conclusion {
-  std::optional<std::size_t> reproduced_by{};
-  std::optional<Mode> next{};  ///< the experiment that is needed; none if they suffice
-  Variation variation = Variation::none;
-  std::size_t varying_run = subject;  ///< that shows the variation
+  Standing standing = Standing::open;
+  std::optional<Mode> next{};             ///< the experiment that an open one needs
+  Variation variation = Variation::none;  ///< of one that varies
+  std::size_t varying_run = subject;      ///< that shows it
 };
 
 /// `modes` are those of the judged runs. With `names_cause`, a job that varies gets a further

@@ -235,7 +235,6 @@ Cause shown_cause(const Fields& line, const Change& change, const LineEvidence& 
   const Lesson& lesson = evidence[change.at].lesson;
   switch (lesson.cause) {
     case Cause::process_id:
-    case Cause::varies:
     case Cause::temporary_name:
     case Cause::date:
       return change.is_single() && change.is(change.from[0].form) ? lesson.cause : Cause::none;

@@ -19,9 +19,7 @@ struct FieldEvidence {
   bool is_unscaled = false;  ///< a distorted clock has changed it, but not as it does a measurement
   bool has_grown = false;    ///< at least twofold under a distorted clock, as a duration does
   bool may_be_result = false;  ///< so it is not remembered
-  bool is_undisputed = false;  ///< subject and reference agree on it, so it needs no tie-break
   bool is_doubtful = false;    ///< a random number could have had its nudge by chance
-  bool is_noise = false;  ///< the witness's change is not far enough below the subject's for a vote
   float nudge = 0;  ///< by how much the shift has changed it, if that is as little as truncation
 };
 /// For each field, and then one for the spacing between them.

@@ -105,10 +105,28 @@ std::size_t temporary_length(std::string_view line, std::size_t at) {
   return length == (has_dot ? 14U : 11U) ? length : 0;
 }
 
+/// Zero unless a word of at least six hexadecimal digits starts there, which is no number.
+std::size_t identifier_length(std::string_view line, std::size_t at) {
+  const auto is_hex = [](char c) { return is_digit(c) || (is_letter(c) && (c | ' ') <= 'f'); };
+  constexpr std::size_t shortest = 6;
+  constexpr std::size_t uuid_length = 36;
+  if (char_at(line, at + 8) == '-' && char_at(line, at + 23) == '-' &&
+      skip(line, at, [&](char c) { return is_hex(c) || c == '-'; }) - at == uuid_length &&
+      is_hex(line[at]) && line[at + 13] == '-' && line[at + 18] == '-')
+    return uuid_length;
+  const bool has_prefix = line.substr(at).starts_with("0x");
+  const std::size_t end = skip(line, at + (has_prefix ? 2 : 0), is_hex);
+  if (end - at < shortest || is_alphanumeric(char_at(line, end))) return 0;
+  if (has_prefix) return end - at;
+  const bool is_number = is_digit(line[at]) && at + number_at(line, at).text.size() >= end;
+  return !is_number && std::ranges::any_of(line.substr(at, end - at), is_digit) ? end - at : 0;
+}
+
 }  // namespace
 
 std::uint64_t Field::shape() const {
-  const auto kind = static_cast<std::uint64_t>(form) + 1;
+  // An identifier may happen to have only digits.
+  const auto kind = static_cast<std::uint64_t>(form == Form::identifier ? Form::number : form) + 1;
   if (form == Form::mark) return hash_text(kind, text.substr(0, 1));
   return form == Form::word ? hash_text(kind, text) : kind;
 }
@@ -171,6 +189,8 @@ Field FieldSplitter::field_at(std::string_view line, std::size_t at, bool follow
       length += next + 1;
     return {line.substr(at, length), Form::host};
   }
+  if (const std::size_t length = starts_word ? identifier_length(line, at) : 0)
+    return {line.substr(at, length), Form::identifier};
   if (is_digit(first) ||
       ((first == '-' || first == '.') && starts_word && is_digit(char_at(line, at + 1))))
     return number_at(line, at);

@@ -17,12 +17,13 @@ namespace nexa::verify::judge {
 enum class Form : std::uint8_t {
   word,
   number,
-  time,       ///< `9:05` or `09:05:33.25`
-  date_name,  ///< of a month or weekday, or `AM` or `PM`
-  unit,       ///< of time or size, after a number
-  host,       ///< of any run, or a list of such
-  temporary,  ///< the name of a temporary file
-  mark,       ///< punctuation, or a part of a drawn bar
+  time,        ///< `9:05` or `09:05:33.25`
+  date_name,   ///< of a month or weekday, or `AM` or `PM`
+  unit,        ///< of time or size, after a number
+  host,        ///< of any run, or a list of such
+  temporary,   ///< the name of a temporary file
+  mark,        ///< punctuation, or a part of a drawn bar
+  identifier,  ///< hexadecimal, such as an address, a digest or a UUID
 };
 
 struct Field {

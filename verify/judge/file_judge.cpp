@@ -54,7 +54,7 @@ bool is_within(const Lessons& rounding, const Lessons& shown) {
   });
 }
 
-void add_member(Part& whole, const Part& member) {
+void add_member(Part& whole, Part& member) {
   const Part before{.name = {}, .versions = whole.versions, .is_rounding = whole.is_rounding};
   group_versions(whole, [&](std::size_t a, std::size_t b) {
     return !before.differs(a, b) && !member.differs(a, b);
@@ -64,11 +64,15 @@ void add_member(Part& whole, const Part& member) {
     whole.versions[run].difference = (member.name.empty() ? "" : "member " + member.name + ", ") +
                                      member.versions[run].difference;
   }
-  for (Excuse excuse : member.excuses) {
-    const bool has_both = !member.name.empty() && !excuse.member.empty();
-    excuse.member = member.name + (has_both ? "/" : "") + excuse.member;
-    whole.excuses.push_back(std::move(excuse));
+  for (auto* const rows :
+       {&member.excuses, &member.votes.disputed, &member.votes.refuted, &member.votes.unverified}) {
+    for (Excuse& row : *rows) {
+      const bool has_both = !member.name.empty() && !row.member.empty();
+      row.member = member.name + (has_both ? "/" : "") + row.member;
+    }
   }
+  whole.excuses.append_range(member.excuses);
+  whole.votes.add(member.votes);
   if (!member.differs(subject)) return;
   whole.remainder |= member.remainder;
   whole.is_lost = whole.is_lost || member.is_lost;
@@ -98,6 +102,19 @@ Remainder remainder_by_versions(const Part& part, std::span<const Run> runs) {
   for (std::size_t run = reference; run < runs.size(); ++run)
     varies = varies || (runs[run].mode >= Mode::shift && part.differs(run));
   return {varies, !varies, !part.is_rounding, !part.is_rounding};
+}
+
+void FileJudge::vote_by_versions(Part& part, std::uint64_t file) {
+  if (!part.differs(subject)) return;
+  std::vector<Side> sides;
+  for (std::size_t run = 0; run < part.versions.size(); ++run) {
+    sides.push_back(!part.differs(run)            ? Side::of_reference
+                    : !part.differs(run, subject) ? Side::of_subject
+                                                  : Side::neither);
+  }
+  const std::string& difference = part.versions[subject].difference;
+  part.votes = vote_on_whole(sides, {.text = difference, .other = difference}, part.remainder,
+                             context_, file == 0 ? 0 : hash_text(file, "varies"), lessons_);
 }
 
 std::string FileJudge::store(std::string_view content) {
@@ -144,6 +161,12 @@ core::Result<Part> FileJudge::judge_any(const Task& task) {
   const auto is_text = excuse_fields(task, part);
   if (!is_text) return is_text.error();
   compare_versions(task, *comparer, *is_text, part);
+  if (!part.differs(subject)) part.votes = {};
+  if (!part.votes.is_cast()) vote_by_versions(part, task.rules.file);
+  for (const Excuse& excuse : part.excuses) {
+    if (excuse.cause == Cause::progress) part.votes.unverified.push_back(excuse);
+  }
+  std::erase_if(part.excuses, [](const Excuse& excuse) { return excuse.cause == Cause::progress; });
   return part;
 }
 
@@ -200,13 +223,12 @@ core::Result<Part> FileJudge::judge_members(const Task& task) {
       for (std::size_t run = 0; run < count; ++run)
         member->versions[run].difference = kinds[run] + " and " + kinds[reference];
       member->remainder = remainder_by_versions(*member, context_.runs);
+      vote_by_versions(*member, 0);
     }
     member->name = key.first;
     add_member(whole, *member);
-    if (std::ranges::count(member->excuses, Cause::varies, &Excuse::cause) != 0)
-      whole.has_computed = false;
   }
-  if (whole.excuses.empty() && !whole.differs(subject) &&
+  if (whole.excuses.empty() && !whole.votes.is_cast() && !whole.differs(subject) &&
       !are_identical(task.paths[subject], task.paths[reference]))
     whole.excuses.push_back({Cause::metadata});
   return whole;
@@ -269,13 +291,11 @@ core::Result<bool> FileJudge::excuse_fields(const Task& task, Part& part) {
   if (!is_text) {
     // It may hold a duration, which only a distorted run shows.
     part.remainder.is_steady = own.remainder.is_steady;
-    // A single random number may pass for one in a tie-break.
-    part.has_computed = !context_.is_tie_break ||
-                        std::ranges::count(own.excuses, Cause::clock, &Excuse::cause) == 0;
     return false;
   }
   part.remainder = own.remainder;
-  part.has_computed = own.has_computed || (own.excuses.empty() && !context_.is_tie_break);
+  part.has_computed = own.has_computed || own.excuses.empty();
+  part.votes = std::move(judged.votes);
   part.foreign_lines = own.foreign_lines.size();
   if (part.foreign_lines != 0) part.foreign_example = own.foreign_lines.front().substr(0, 100);
   part.has_foreign_lines_between = own.has_foreign_lines_between;
@@ -292,7 +312,7 @@ void FileJudge::compare_versions(const Task& task, const compare::FileComparer& 
   for (std::size_t run = reference + 1; !is_text && run < task.paths.size(); ++run) {
     if (context_.runs[run].mode < Mode::shift ||
         are_identical(task.paths[run], task.paths[reference]) ||
-        (context_.is_tie_break && are_identical(task.paths[run], task.paths[subject])))
+        are_identical(task.paths[run], task.paths[subject]))
       continue;
     for (const auto& [key, lesson] : rounding_in(
              findings_of(task.paths[run], task.paths[reference], task.rule), task.rules.file)) {

@@ -35,6 +35,10 @@ class FileJudge {
   /// `paths` has an element for each run.
   Part judge(const std::vector<std::string>& paths, const core::JobOutput& rule, TextRules rules);
 
+  /// Replaces the part's votes by those on its versions as a whole. `file` is that of `TextRules`;
+  /// zero: the family does not remember that it varies.
+  void vote_by_versions(Part& part, std::uint64_t file);
+
   /// Returns its path; empty if the workplace is full.
   std::string store(std::string_view content);
 

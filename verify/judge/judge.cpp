@@ -45,7 +45,7 @@ class RunJudge {
         context_(runs_, zone_offsets(runs_, rules.zone),
                  runs_.size() == 2 && runs_[reference].mode != Mode::replay ? rules.remembered
                                                                             : nothing_,
-                 rules.script, rules.is_tie_break),
+                 rules.script),
         files_(context_, rules.workplace, result_.lessons, rules.without_site) {}
 
   Judgement run() && {
@@ -57,8 +57,11 @@ class RunJudge {
     for (const auto& [name, file] : runs_[reference].files)
       ++shapes_[shape_of_name(name, context_)];
     for (const std::string& name : names) add_file(name);
-    if (runs_[subject].log) add_log();
+    if (runs_[subject].log) add_stream(&Run::log, rules_.log.path, rules_.shares_log);
+    if (runs_[subject].errors) add_stream(&Run::errors, errors_name, rules_.shares_errors);
     add_exit_status();
+    result_.runs = runs_.size();
+    result_.has_failed_experiment = context_.has_failed_experiment();
     return std::move(result_);
   }
 
@@ -105,15 +108,20 @@ class RunJudge {
     group_versions(part,
                    [&](auto a, auto b) { return runs_[a].exit_status == runs_[b].exit_status; });
     part.remainder = remainder_by_versions(part, runs_);
+    files_.vote_by_versions(part, 0);
+    // No result stands without it.
+    part.votes.is_open = part.votes.is_open || !part.votes.unverified.empty();
     add(std::move(part));
   }
 
   /// False if there is nothing to say about it.
   bool add(Part part) {
     const auto differs = [](const Version& version) { return version.like != reference; };
-    if (part.differs(subject)) ++differences_;
+    if (part.votes.is_contested()) ++differences_;
+    if (part.is_lost && part.differs(subject))
+      part.votes = {.is_open = true, .weight = part.remainder};
     if (std::ranges::none_of(part.versions, differs) && part.excuses.empty() &&
-        part.foreign_lines == 0)
+        !part.votes.is_cast() && part.foreign_lines == 0)
       return false;
     result_.parts.push_back(std::move(part));
     return true;
@@ -126,13 +134,16 @@ class RunJudge {
     const RunFile& first = files[reference];
     const core::JobOutput* const rule = rules_.of_file(name);
     if (rule == nullptr) return;
+    const bool is_exact = rule->comparator == "exact" && !rule->unpack &&
+                          rule->ignore_lines.empty() && rule->print.empty();
     // A version that cannot be read differs, and gives no evidence.
     std::vector<std::string> paths;
     std::vector<std::string> unread;
     for (const RunFile& file : files) {
       const bool is_same = file.kind == first.kind && file.digest == first.digest;
       const bool is_read = !is_same && file.kind == first.kind && !file.path.empty() &&
-                           !first.path.empty() && differences_ < most_examined_differences;
+                           !first.path.empty() &&
+                           (!is_exact || differences_ < most_examined_differences);
       paths.push_back(is_read ? file.path : first.path);
       unread.push_back(is_same || is_read ? "" : file.kind + file.digest);
     }
@@ -158,34 +169,68 @@ class RunJudge {
       left.is_precise = left.is_apart_from_clock || files[subject].path.empty();
       part.remainder |= left;
     }
-    const bool is_exact = rule->comparator == "exact" && !rule->unpack &&
-                          rule->ignore_lines.empty() && rule->print.empty();
     const bool is_gone = !unread[subject].empty() && files[subject].kind == first.kind &&
                          files[subject].path.empty();
     part.is_lost = part.is_lost || files[subject].is_unknown || (is_gone && !is_exact);
+    vote_on_unread(part, files, unread);
     if (runs_[subject].files.contains(name) || runs_[reference].files.contains(name)) {
       ++result_.files;
-      result_.has_computed = result_.has_computed ||
-                             (part.has_computed && !(rules_.is_tie_break && first.digest.empty()));
+      note_result(part, [&] { return is_solid(part, first, *rule); });
     }
-    if (rules_.is_tie_break && !result_.has_solid_result)
-      result_.has_solid_result = is_solid(part, first, *rule);
     if (!add(std::move(part))) result_.equal.push_back(name);
+  }
+
+  /// Whether a file exists is a value of its own.
+  void vote_on_unread(Part& part, std::span<const RunFile> files,
+                      std::span<const std::string> unread) {
+    if (files[subject].kind != files[reference].kind) {
+      Part kinds = part;
+      group_versions(kinds, [&](auto a, auto b) { return files[a].kind == files[b].kind; });
+      files_.vote_by_versions(kinds, 0);
+      part.votes = std::move(kinds.votes);
+      // Contents are compared with the reference's, which has none.
+      if (!part.votes.refuted.empty() && files[voter].digest != files[subject].digest) {
+        part.votes.unverified.push_back({.cause = Cause::varies});
+        part.votes.has_result = false;
+      }
+      return;
+    }
+    for (std::size_t run = 0; run < files.size(); ++run) {
+      if (unread[run].empty()) continue;
+      if (run == subject || context_.is_witness(run))
+        return files_.vote_by_versions(part, key_of_file(part.name));
+      if (part.votes.is_contested()) part.votes.note_side(run, Side::neither);
+    }
+  }
+
+  template <class IsSolid>
+  void note_result(const Part& part, IsSolid is_solid) {
+    const bool is_voted = part.differs(subject);
+    result_.has_computed =
+        result_.has_computed || (is_voted ? part.votes.has_result : part.has_computed);
+    result_.has_solid_result =
+        result_.has_solid_result || (is_voted ? part.votes.has_result : is_solid());
+  }
+
+  [[nodiscard]] std::uint64_t key_of_file(const std::string& name) {
+    const std::uint64_t shape = shape_of_name(name, context_);
+    return shapes_[shape] > 1 ? hash_text(shape, name) : shape;
   }
 
   Part judge_content(const std::string& name, std::vector<std::string> paths,
                      const core::JobOutput& rule) {
     if (std::count(paths.begin(), paths.end(), paths[reference]) == std::ssize(paths))
       return {name, std::vector<Version>(paths.size())};
-    for (std::size_t run = 0; !rule.print.empty() && run < paths.size(); ++run) {
+    for (std::size_t run = 0; run < paths.size(); ++run) {
+      // Libraries such as HDF5 cannot open a file that is reached through a descriptor.
+      if (rule.print.empty() && !paths[run].starts_with("/proc/")) continue;
       const std::string copy =
           rules_.workplace.scratch + "/run-" + std::to_string(run) + '/' + name;
       if (place_copy(paths[run], copy)) paths[run] = copy;
     }
-    const std::uint64_t shape = shape_of_name(name, context_);
     const bool is_appended = rules_.appended.contains(name);
     return files_.judge(paths, rule,
-                        {.file = shapes_[shape] > 1 ? hash_text(shape, name) : shape,
+                        {.file = key_of_file(name),
                          .has_any_order = is_appended && rules_.is_parallel,
                          .is_shared = is_appended});
   }
@@ -200,23 +245,17 @@ class RunJudge {
            context_.has_computed(*text, Form::word);
   }
 
-  [[nodiscard]] bool has_result(std::string_view line) const {
-    return runs_.size() > witness && context_.has_computed(line, Form::number) &&
-           runs_[witness].log->find(line) != std::string::npos;
-  }
-
-  void add_log() {
-    const std::string first = runs_[reference].log.value_or("");
-    result_.has_log = !first.empty();
-    if (std::all_of(runs_.begin(), runs_.end(), [&](const Run& run) { return run.log == first; })) {
-      result_.has_computed = result_.has_computed || result_.has_log;
-      result_.has_solid_result =
-          result_.has_solid_result ||
-          (rules_.is_tie_break && context_.has_computed(first, Form::number));
+  void add_stream(std::optional<std::string> Run::*stream, const std::string& name,
+                  bool is_shared) {
+    const std::string first = (runs_[reference].*stream).value_or("");
+    result_.has_log = result_.has_log || !first.empty();
+    const auto has_number = [&] { return context_.has_computed(first, Form::number); };
+    if (std::ranges::all_of(runs_, [&](const Run& run) { return run.*stream == first; })) {
+      if (!first.empty()) note_result({name, std::vector<Version>(runs_.size())}, has_number);
       return;
     }
     std::vector<std::string> paths;
-    for (const Run& run : runs_) paths.push_back(files_.store(run.log.value_or("")));
+    for (const Run& run : runs_) paths.push_back(files_.store((run.*stream).value_or("")));
     // Other comparators than those for numbers in text are meant for the job's files.
     const std::string& comparator = rules_.log.comparator;
     const bool reads_text = comparator.starts_with("absrel") || comparator.starts_with("ulp") ||
@@ -225,24 +264,16 @@ class RunJudge {
                              {.path = rules_.log.path,
                               .comparator = reads_text ? comparator : "exact",
                               .ignore_lines = rules_.log.ignore_lines},
-                             {.file = 1,
-                              .has_any_order = rules_.is_parallel || rules_.shares_log,
-                              .is_shared = rules_.shares_log});
+                             {.file = hash_text(1, name),
+                              .has_any_order = rules_.is_parallel || is_shared,
+                              .is_shared = is_shared});
     if (std::count(paths.begin(), paths.end(), "") != 0) {
       part.versions[subject] = {subject, "no space for a copy"};
       part.is_lost = true;
     }
-    part.name = rules_.log.path;
+    part.name = name;
     part.is_log = true;
-    result_.has_computed = result_.has_computed || (result_.has_log && part.has_computed);
-    result_.has_solid_result = result_.has_solid_result || (result_.has_log && part.has_computed);
-    // The timings of a program that the library does not reach are varying lines.
-    if (rules_.is_tie_break && !result_.has_computed) {
-      const auto own = SplitText(*runs_[subject].log, context_.splitter).lines;
-      const std::set<std::string_view> lines(own.begin(), own.end());
-      for (const std::string_view line : SplitText(first, context_.splitter).lines)
-        result_.has_computed = result_.has_computed || (lines.contains(line) && has_result(line));
-    }
+    if (!first.empty()) note_result(part, [&] { return part.has_computed && has_number(); });
     add(std::move(part));
   }
 
@@ -269,7 +300,9 @@ nlohmann::ordered_json diagnosis_of(const Judgement& judgement, std::size_t run,
   const fs::path own = workplace.scratch + "/diagnosed-run";
   const fs::path first = workplace.scratch + "/diagnosed-reference";
   bool has_all = true;
-  for (const Part* const part : judgement.differing(run)) {
+  const auto contested = judgement.contested();
+  for (const Part* const part :
+       run == subject && !contested.empty() ? contested : judgement.differing(run)) {
     if (place_copy(part->versions[run].path, own / part->name) &&
         place_copy(part->versions[reference].path, first / part->name))
       continue;

@@ -14,6 +14,9 @@
 
 namespace nexa::verify::judge {
 
+/// What reports call `Run::errors`. The rules of the log apply to it.
+inline constexpr const char* errors_name = "stderr.txt";
+
 struct Rules {
   compare::Workplace workplace;
   /// For the name of a file; null if it is not compared.
@@ -26,9 +29,8 @@ struct Rules {
   std::string zone{};                ///< the job's `TZ`
   /// Removes from a text what Slurm and the private copies add. Null: nothing.
   std::function<std::string(std::string)> without_site{};
-  Lessons remembered{};  ///< used only if the runs include no experiment
-  /// Nothing was recorded. A third run, the `witness`, excuses only what differs in all three.
-  bool is_tie_break = false;
+  Lessons remembered{};        ///< used only if the runs include no experiment
+  bool shares_errors = false;  ///< as `shares_log`
 };
 
 /// `runs` are the subject, the reference, and any further ones.

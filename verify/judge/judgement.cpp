@@ -17,8 +17,8 @@ std::string causes_text(const Part& part) {
   return text;
 }
 
-nlohmann::ordered_json excuse_json(const Part& part, const Excuse& excuse) {
-  nlohmann::ordered_json json{{"name", part.name},
+nlohmann::ordered_json excuse_json(const std::string& name, const Excuse& excuse) {
+  nlohmann::ordered_json json{{"name", name},
                               {"cause", name_of(excuse.cause)},
                               {"explanation", explanation_of(excuse.cause)},
                               {"count", excuse.count},
@@ -26,6 +26,17 @@ nlohmann::ordered_json excuse_json(const Part& part, const Excuse& excuse) {
   if (!excuse.member.empty()) json["member"] = excuse.member;
   if (excuse.line != 0) json["line"] = excuse.line;
   if (!excuse.text.empty()) json["text"] = excuse.text;
+  return json;
+}
+
+/// `text` is the line of the run that has lost, and `other` that of the majority.
+nlohmann::ordered_json dispute_json(const std::string& name, const Excuse& row, std::size_t loser) {
+  nlohmann::ordered_json json{{"name", name},
+                              {"count", row.count},
+                              {"text", loser == subject ? row.text : row.other},
+                              {"other", loser == subject ? row.other : row.text}};
+  if (!row.member.empty()) json["member"] = row.member;
+  if (row.line != 0) json["line"] = row.line;
   return json;
 }
 
@@ -44,6 +55,28 @@ std::vector<const Part*> Judgement::differing(std::size_t run) const {
   return found;
 }
 
+std::vector<const Part*> Judgement::contested() const {
+  std::vector<const Part*> found;
+  for (const Part& part : parts) {
+    if (part.votes.is_contested()) found.push_back(&part);
+  }
+  return found;
+}
+
+Votes Judgement::votes() const {
+  Votes all;
+  for (const Part& part : parts) all.add(part.votes);
+  return all;
+}
+
+bool Judgement::has_result() const {
+  const bool has_varying_file = std::ranges::any_of(parts, [](const Part& part) {
+    return !part.is_log &&
+           std::ranges::contains(part.votes.unverified, Cause::varies, &Excuse::cause);
+  });
+  return has_varying_file ? has_solid_result : has_computed || moves != 0;
+}
+
 Remainder Judgement::remainder() const {
   Remainder all;
   for (const Part* const part : differing(subject)) all |= part->remainder;
@@ -51,13 +84,28 @@ Remainder Judgement::remainder() const {
 }
 
 std::string Judgement::summary() const {
-  std::string text = files == 0 ? "" : base::counted(files, "file");
+  std::set<std::string> unverified;
+  std::uint64_t whole = files;
+  bool is_log_whole = has_log;
+  for (const Part& part : parts) {
+    if (part.votes.unverified.empty()) continue;
+    unverified.insert(part.name);
+    is_log_whole = is_log_whole && !part.is_log;
+    whole -= part.is_log || whole == 0 ? 0 : 1;
+  }
+  for (const auto& [name, reason] : uncovered) unverified.insert(name);
+  std::string text = whole == 0 ? "" : base::counted(whole, "file");
   if (moves != 0) {
     text += (text.empty() ? "" : ", ") + base::counted(moves, "move") +
             (moves == 1 ? " or deletion" : " or deletions");
   }
-  if (has_log) text += text.empty() ? "the printed output" : ", the printed output";
-  text += " and the exit status";
+  if (is_log_whole) text += text.empty() ? "the printed output" : ", the printed output";
+  text += text.empty() ? "the exit status" : " and the exit status";
+  if (!unverified.empty()) {
+    text +=
+        "; unverified values in " + *unverified.begin() +
+        (unverified.size() == 1 ? "" : " and " + std::to_string(unverified.size() - 1) + " more");
+  }
   const auto excused = std::count_if(parts.begin(), parts.end(),
                                      [](const Part& part) { return !part.excuses.empty(); });
   if (excused != 0) text += "; differences excused in " + std::to_string(excused);
@@ -68,15 +116,20 @@ std::string Judgement::summary() const {
 std::string difference_text(const std::vector<const Part*>& parts, std::size_t run) {
   if (parts.empty()) return {};
   const Part& first = *parts.front();
+  const std::vector<Excuse>& lost =
+      first.votes.disputed.empty() ? first.votes.refuted : first.votes.disputed;
+  const bool has_line =
+      run == subject && !lost.empty() && lost[0].line != 0 && lost[0].member.empty();
   return (first.is_log ? "the printed output" : first.name) + " (" +
-         first.versions[run].difference + ')' +
-         (parts.size() == 1 ? "" : " and " + std::to_string(parts.size() - 1) + " more");
+         (has_line ? "line " + std::to_string(lost[0].line) : first.versions[run].difference) +
+         ')' + (parts.size() == 1 ? "" : " and " + std::to_string(parts.size() - 1) + " more");
 }
 
-nlohmann::ordered_json to_json(const Judgement& judgement, std::size_t run) {
+nlohmann::ordered_json to_json(const Judgement& judgement, std::size_t run, std::size_t quoted) {
   nlohmann::ordered_json json{
       {"files", judgement.files}, {"moves", judgement.moves}, {"log", judgement.has_log}};
-  for (const std::string list : {"differing", "masked", "excused", "not_compared"}) {
+  for (const std::string list :
+       {"differing", "masked", "disputed", "unverified", "excused", "not_compared"}) {
     json[list] = nlohmann::ordered_json::array();
     json[list + "_count"] = 0;
   }
@@ -92,8 +145,16 @@ nlohmann::ordered_json to_json(const Judgement& judgement, std::size_t run) {
     if (!part.excuses.empty()) add_file("masked", part.name, causes_text(part));
     std::vector<Excuse> excuses = part.excuses;
     std::ranges::stable_sort(excuses, {}, &Excuse::cause);
-    for (const Excuse& excuse : excuses) add("excused", excuse_json(part, excuse), 1000);
+    for (const Excuse& excuse : excuses) add("excused", excuse_json(part.name, excuse), 1000);
+    for (const Excuse& row : quoted == subject ? part.votes.disputed : part.votes.refuted)
+      add("disputed", dispute_json(part.name, row, quoted), 100);
+    for (Excuse row : part.votes.unverified) {
+      if (quoted == reference) row.text = row.other;
+      add("unverified", excuse_json(part.name, row), 100);
+    }
   }
+  for (const auto& [name, reason] : judgement.uncovered)
+    add("unverified", excuse_json(name, {.cause = Cause::not_compared, .text = reason}), 100);
   for (const auto& [name, reason] : judgement.not_compared) add_file("not_compared", name, reason);
   return json;
 }

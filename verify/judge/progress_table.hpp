@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <set>
-#include <span>
 #include <string_view>
 #include <vector>
 
@@ -34,15 +33,5 @@ class ProgressTable {
   };
   std::map<std::string_view, Row> rows_;
 };
-
-/// The shapes of which a tie-break's witness has more than twice as many lines as either replica,
-/// since either may have lost some.
-std::set<std::uint64_t> progress_shapes(std::span<const SplitText> texts);
-
-/// The shapes of `whole`, with another for each row that `other` has not reached, as after a
-/// deadline. The evidence is that `other` has the steps of a table's first rows, and not of its
-/// last.
-std::vector<std::uint64_t> shapes_reached(const SplitText& whole, const SplitText& other,
-                                          const FieldSplitter& splitter);
 
 }  // namespace nexa::verify::judge

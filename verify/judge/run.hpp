@@ -19,7 +19,7 @@ using isolation::readings::Mode;
 /// Positions in a list of runs. Experiments follow, and repeat the readings of the reference.
 inline constexpr std::size_t subject = 0;
 inline constexpr std::size_t reference = 1;
-inline constexpr std::size_t witness = 2;  ///< see `Rules::is_tie_break`
+inline constexpr std::size_t voter = 2;  ///< the first of them, which has nodes of its own
 
 struct RunFile {
   std::string kind = "missing";  ///< for a person: `a file`, `a link to 'x'` …
@@ -38,6 +38,7 @@ struct Run {
   std::map<std::string, RunFile> files{};  ///< by name
   std::optional<std::string> log{};        ///< none: it is not compared
   int exit_status = 0;
+  std::optional<std::string> errors{};  ///< the standard error, unless it is part of `log`
 };
 
 }  // namespace nexa::verify::judge

@@ -4,13 +4,12 @@
 #include <utility>
 
 #include "verify/judge/progress_table.hpp"
-#include "verify/judge/tie_break.hpp"
 
 namespace nexa::verify::judge {
 
 TextEvidence::TextEvidence(const Context& context, std::span<const SplitText> texts,
                            std::uint64_t file)
-    : context_(context), texts_(texts), file_(file), contradicted_(texts.size()) {
+    : context_(context), texts_(texts), file_(file) {
   const SplitText& first = texts_[reference];
   std::uint64_t header = 0;
   for (std::size_t line = 0; line < first.lines.size(); ++line) {
@@ -47,7 +46,6 @@ void TextEvidence::compare_counts(std::size_t run, const Partners& partners) {
   std::unordered_map<std::uint64_t, std::pair<std::size_t, std::size_t>> counts;
   for (const std::uint64_t shape : texts_[reference].shapes) ++counts[shape].first;
   for (const std::uint64_t shape : texts_[run].shapes) ++counts[shape].second;
-  const auto progress = context_.is_tie_break ? progress_shapes(texts_) : std::set<std::uint64_t>();
   std::set<std::uint64_t> lost;
   for (std::size_t line = 0; line < partners.size(); ++line) {
     if (partners[line] == no_partner) lost.insert(texts_[reference].shapes[line]);
@@ -56,7 +54,6 @@ void TextEvidence::compare_counts(std::size_t run, const Partners& partners) {
   for (const auto& [shape, count] : counts) {
     // A line that is still there has only changed its shape, as from `59 s` to `1 m 2 s`.
     if (is_distortion && count.second < count.first && !lost.contains(shape)) continue;
-    if (context_.is_tie_break && !progress.contains(shape)) continue;
     if (count.first == count.second || varying_counts_.contains(shape)) continue;
     // A deadline may have ended a table early. Its rows are still results.
     if (!is_distortion || count.second < count.first) {
@@ -117,25 +114,6 @@ void TextEvidence::note_lessons(std::size_t line) {
   }
 }
 
-void TextEvidence::add_witness(std::span<const Partners> partners, const UserTolerance& tolerance) {
-  has_experiments_ = true;
-  compare_counts(witness, partners[witness]);
-  TieBreak tie_break(context_, tolerance);
-  Fields own;
-  for (const bool is_counted : {false, true}) {
-    for_changed_lines(
-        witness, partners[witness], [&](std::size_t line, const Fields& from, const auto& changes) {
-          if (partners[subject][line] == no_partner) return;
-          context_.splitter.split(texts_[subject].lines[partners[subject][line]], own);
-          const TieBreak::Line versions{texts_[reference].shapes[line], from,
-                                        changes_between(from, own), changes};
-          if (!is_counted) return tie_break.count(versions);
-          changed_[line] = tie_break.evidence_of(versions);
-          note_lessons(line);
-        });
-  }
-}
-
 void TextEvidence::compare_progress(std::uint64_t shape) {
   const auto key = [&](std::size_t column) {
     return hash_number(key_of_count(shape, Lines::by_step), column);
@@ -151,12 +129,7 @@ void TextEvidence::compare_progress(std::uint64_t shape) {
         (others[1].confirms(others[0], column) || others[1].confirms(own, column)))
       columns_[key(column)] = {Cause::line_count};
     if (!(has_experiments_ ? columns_ : context_.remembered).contains(key(column))) continue;
-    for (const ProgressTable& other : others)
-      contradicted_[subject].merge(own.lines_against(other, column));
-    // Excused, these would take the reference's values and vote for them.
-    if (context_.is_tie_break && texts_.size() > witness &&
-        is_distorted(context_.runs[witness].mode))
-      contradicted_[witness].merge(others.back().lines_against(others[0], column));
+    for (const ProgressTable& other : others) contradicted_.merge(own.lines_against(other, column));
   }
 }
 
@@ -186,7 +159,6 @@ LineEvidence TextEvidence::of_line(std::size_t line, const Fields& fields) const
       changed == changed_.end() ? LineEvidence(fields.size() + 1) : changed->second;
   const Lessons& known = has_experiments_ ? columns_ : context_.remembered;
   for (std::size_t field = 0; field < evidence.size() && !known.empty(); ++field) {
-    if (evidence[field].is_noise) continue;
     Lesson& lesson = evidence[field].lesson;
     for (const Lines which : {Lines::all, Lines::all_but_first, Lines::one}) {
       const auto found = known.find(key_of(line, field, which));
@@ -211,14 +183,6 @@ bool TextEvidence::is_progress(std::size_t line) const {
 }
 
 bool TextEvidence::is_earlier_state(std::size_t line, std::string_view text) const {
-  if (!context_.is_tie_break) return is_state(line, text, true);
-  // A tie-break's last line is its vote, and either replica may have stopped before it.
-  const std::string_view first = texts_[reference].lines[line];
-  return is_state(line, text, true) && is_state(line, first, true) &&
-         (is_state(line, text, false) || is_state(line, first, false));
-}
-
-bool TextEvidence::is_state(std::size_t line, std::string_view text, bool with_last) const {
   const std::uint64_t shape = texts_[reference].shapes[line];
   const Fields own = context_.splitter.split(text);
   const LineEvidence evidence =
@@ -228,11 +192,8 @@ bool TextEvidence::is_state(std::size_t line, std::string_view text, bool with_l
     return evidence[change.at].lesson.cause == Cause::clock;
   };
   for (std::size_t run = 0; run < texts_.size(); ++run) {
-    const std::vector<std::uint64_t>& shapes = texts_[run].shapes;
-    auto end =
-        static_cast<std::size_t>(shapes.rend() - std::find(shapes.rbegin(), shapes.rend(), shape));
-    if (!with_last && end != 0) --end;
-    for (std::size_t i = 0; is_distorted(context_.runs[run].mode) && i < end; ++i) {
+    for (std::size_t i = 0; is_distorted(context_.runs[run].mode) && i < texts_[run].lines.size();
+         ++i) {
       if (texts_[run].shapes[i] == shape &&
           std::ranges::all_of(changes_between(own, context_.splitter.split(texts_[run].lines[i])),
                               is_timing))
@@ -253,7 +214,7 @@ Lessons TextEvidence::lessons() const {
     for (std::size_t field = 0; field < evidence.size(); ++field) {
       const Cause cause = evidence[field].lesson.cause;
       if (cause != Cause::none && cause != Cause::rounding && cause != Cause::host &&
-          cause != Cause::varies && !evidence[field].may_be_result)
+          !evidence[field].may_be_result)
         lines_by_column[{kinds_[line], field}].push_back(line);
     }
   }

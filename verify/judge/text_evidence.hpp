@@ -21,8 +21,6 @@ class TextEvidence {
   void add_experiment(std::size_t run, const Partners& partners);
   /// For a shifted run after the distorted ones. It decides only about doubtful timings.
   void add_second_shift(std::size_t run, const Partners& partners);
-  /// In place of experiments. `partners` align the reference with each run.
-  void add_witness(std::span<const Partners> partners, const UserTolerance& tolerance);
   /// After the experiments. A number that the subject shares with the reference may be a result
   /// that a deadline has changed under the fast clock, unless it is a short duration or beside one.
   void add_subject(const Partners& partners);
@@ -36,9 +34,9 @@ class TextEvidence {
   [[nodiscard]] bool is_earlier_state(std::size_t line, std::string_view text) const;
   /// Whether the shifted run has another number of lines with this shape.
   [[nodiscard]] bool has_varying_count(std::uint64_t shape) const;
-  /// For a line of the subject or of a tie-break's witness; see `ProgressTable`.
-  [[nodiscard]] bool is_contradicted(std::size_t run, std::size_t line) const {
-    return contradicted_[run].contains(line);
+  /// For a line of the subject; see `ProgressTable`.
+  [[nodiscard]] bool is_contradicted(std::size_t line) const {
+    return contradicted_.contains(line);
   }
   [[nodiscard]] bool has_timings() const { return has_timings_; }
   [[nodiscard]] bool is_remembered() const { return !has_experiments_; }
@@ -50,8 +48,6 @@ class TextEvidence {
   [[nodiscard]] std::uint64_t key_of(std::size_t line, std::size_t field, Lines which) const;
   [[nodiscard]] std::uint64_t key_of_count(std::uint64_t shape, Lines which) const;
   void compare_counts(std::size_t run, const Partners& partners);
-  /// `with_last` includes the last such line of a distorted run.
-  [[nodiscard]] bool is_state(std::size_t line, std::string_view text, bool with_last) const;
   void compare_progress(std::uint64_t shape);
   void note_lessons(std::size_t line);
   template <class Visit>
@@ -67,7 +63,7 @@ class TextEvidence {
   std::map<std::size_t, LineEvidence> changed_;
   Lessons columns_;  ///< the rounding of any line, and the counts of shapes
   std::set<std::uint64_t> varying_counts_;
-  std::vector<std::set<std::size_t>> contradicted_;
+  std::set<std::size_t> contradicted_;
   bool has_experiments_ = false;
   bool has_timings_ = false;
 };

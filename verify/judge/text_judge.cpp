@@ -1,12 +1,11 @@
 #include "verify/judge/text_judge.hpp"
 
-#include <set>
+#include <algorithm>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
-#include "verify/judge/progress_table.hpp"
-#include "verify/judge/varying_lines.hpp"
+#include "verify/judge/text_votes.hpp"
 
 namespace nexa::verify::judge {
 namespace {
@@ -19,7 +18,6 @@ class TextJudge {
   TextJudge(const Context& context, const TextRules& rules, std::span<const std::string> texts)
       : context_(context), rules_(rules) {
     for (const std::string& text : texts) texts_.emplace_back(text, context.splitter);
-    if (context.is_tie_break) progress_ = progress_shapes(texts_);
   }
 
   [[nodiscard]] TextJudgement judge(bool keeps_order) const {
@@ -28,12 +26,11 @@ class TextJudge {
     bool has_failed = false;
     bool has_shifted = false;
     for (std::size_t run = 0; run < texts_.size(); ++run) {
-      partners[run] =
-          keeps_order || run == reference
-              ? align_in_order(shapes_beside(reference, run), shapes_beside(run, reference))
-              : align_unordered(run, changed_columns(run), true);
+      partners[run] = keeps_order || run == reference
+                          ? align_in_order(texts_[reference].shapes, texts_[run].shapes)
+                          : align_unordered(run, changed_columns(run), true);
       const Mode mode = context_.runs[run].mode;
-      if (context_.is_tie_break || (mode != Mode::shift && !is_distorted(mode))) continue;
+      if (mode != Mode::shift && !is_distorted(mode)) continue;
       if (mode == Mode::shift && std::exchange(has_shifted, true)) {
         evidence.add_second_shift(run, partners[run]);
         continue;
@@ -43,16 +40,20 @@ class TextJudge {
                    context_.runs[run].exit_status != context_.runs[reference].exit_status;
       if (!has_failed) evidence.add_experiment(run, partners[run]);
     }
-    const bool has_witness = context_.is_tie_break && texts_.size() > witness;
-    if (has_witness) evidence.add_witness(partners, rules_.tolerance);
     evidence.add_subject(partners[subject]);
     if (!keeps_order && rules_.is_shared)
       partners[subject] = align_unordered(subject, excusable_columns(evidence), false);
     TextJudgement judgement{{}, evidence.lessons()};
     for (std::size_t run = 0; run < texts_.size(); ++run)
       judgement.runs.push_back(excuse_text(context_, rules_, texts_, evidence, run, partners[run]));
-    if (has_witness && rules_.allows_rounding && judgement.runs[subject].differences != 0)
-      remove_varying_lines(context_, rules_.tolerance, judgement.runs);
+    return judgement;
+  }
+
+  [[nodiscard]] TextJudgement with_votes(TextJudgement judgement) const {
+    const auto is_listed = [](const ExcusedText& text) { return text.values.size() < most_values; };
+    if (rules_.allows_rounding && judgement.runs[subject].differences != 0 &&
+        std::ranges::all_of(judgement.runs, is_listed))
+      judgement.votes = vote_on_text(context_, rules_, texts_, judgement.runs, judgement.lessons);
     return judgement;
   }
 
@@ -66,19 +67,6 @@ class TextJudge {
   }
 
  private:
-  /// Lines of one shape are paired from the end, since the last progress line is a result. That is
-  /// wrong for another table that the replicas of a tie-break end at different steps.
-  [[nodiscard]] std::vector<std::uint64_t> shapes_beside(std::size_t run, std::size_t other) const {
-    const std::vector<std::uint64_t>& plain = texts_[run].shapes;
-    if (!context_.is_tie_break || run == other) return plain;
-    std::vector<std::uint64_t> shapes =
-        shapes_reached(texts_[run], texts_[other], context_.splitter);
-    for (std::size_t line = 0; line < shapes.size(); ++line) {
-      if (progress_.contains(plain[line])) shapes[line] = plain[line];
-    }
-    return shapes;
-  }
-
   template <class Visit>
   void for_each_field(std::size_t run, Visit visit) const {
     Fields fields;
@@ -121,8 +109,8 @@ class TextJudge {
   /// Pairs equal lines, then those that differ only in `ignored`, and then any of one shape.
   [[nodiscard]] Partners align_unordered(std::size_t run, const Columns& ignored,
                                          bool pairs_shapes) const {
-    const std::vector<std::uint64_t> first = shapes_beside(reference, run);
-    const std::vector<std::uint64_t> own = shapes_beside(run, reference);
+    const std::vector<std::uint64_t>& first = texts_[reference].shapes;
+    const std::vector<std::uint64_t>& own = texts_[run].shapes;
     const auto keys_of = [&](std::size_t one, const Columns& without) {
       std::vector<std::uint64_t> keys = one == reference ? first : own;
       for_each_field(one, [&](auto line, auto column, auto value) {
@@ -140,7 +128,6 @@ class TextJudge {
   const Context& context_;
   const TextRules& rules_;
   std::vector<SplitText> texts_;
-  std::set<std::uint64_t> progress_;
 };
 
 }  // namespace
@@ -153,11 +140,11 @@ TextJudgement judge_text(const Context& context, const TextRules& rules,
   constexpr std::size_t longest_sorted = std::size_t{1} << 20;
   if (judge.differences_in(ordered).second == 0 ||
       (!rules.has_any_order && !rules.is_shared && texts[reference].size() > longest_sorted))
-    return ordered;
+    return judge.with_votes(std::move(ordered));
   TextJudgement unordered = judge.judge(false);
   const bool is_better = judge.differences_in(unordered) <= judge.differences_in(ordered) &&
                          (rules.has_any_order || unordered.runs[subject].differences == 0);
-  return std::move(is_better ? unordered : ordered);
+  return judge.with_votes(std::move(is_better ? unordered : ordered));
 }
 
 }  // namespace nexa::verify::judge

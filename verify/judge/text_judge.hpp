@@ -5,12 +5,14 @@
 #include <vector>
 
 #include "verify/judge/excused_text.hpp"
+#include "verify/judge/votes.hpp"
 
 namespace nexa::verify::judge {
 
 struct TextJudgement {
   std::vector<ExcusedText> runs;
   Lessons lessons;
+  Votes votes{};  ///< none if the runs differ in too many values
 };
 
 /// Aligns each run's version of a text with the reference's, and excuses what the evidence allows.

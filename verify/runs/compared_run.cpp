@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/os/read_file.hpp"
+#include "isolation/native/changes.hpp"
 #include "isolation/native/placeholder.hpp"
 #include "isolation/observe/file_past.hpp"
 #include "isolation/observe/past_view.hpp"
@@ -22,7 +23,7 @@ std::string hash_of(const std::string& file, const observe::BlobDirectory& blobs
 
 /// A file without a digest stands for any state that is not known.
 observe::PathState state_after_job(const observe::JobTrace& trace, const observe::FilePast& past,
-                                   const std::string& path) {
+                                   const std::string& path, FileKind in_replica) {
   for (const observe::PathStates* states : {&trace.result.files, &trace.after, &trace.before}) {
     if (const auto found = states->find(path); found != states->end()) return found->second;
   }
@@ -33,6 +34,10 @@ observe::PathState state_after_job(const observe::JobTrace& trace, const observe
   if (trace.knows(path) && std::none_of(trace.after.begin(), trace.after.end(), is_changed))
     return {};
   observe::PathState now = observe::state_at(path);
+  // Nothing shows whether the job wrote it and the user has moved it since.
+  if (now.entry.kind == FileKind::deleted && in_replica == FileKind::file &&
+      !trace.is_observed(path) && !trace.knows(path))
+    return {{.kind = FileKind::file}};
   if (now.entry.kind != FileKind::directory && now.entry.kind != FileKind::deleted &&
       !past.is_about_end_or_before(path, now.entry.changed_ns))
     return {{.kind = FileKind::file}};
@@ -57,8 +62,11 @@ ComparedRun stored_run(observe::RunResult result, const observe::BlobDirectory& 
     if (std::string blob = blobs.find(state.digest); !blob.empty())
       run.contents[path] = std::move(blob);
   }
-  run.log =
-      base::read_file(blobs.find(run.result.log), 2 * observe::longest_log).value_or(std::string());
+  const auto read = [&](const std::string& digest) {
+    return base::read_file(blobs.find(digest), 2 * observe::longest_log).value_or(std::string());
+  };
+  run.log = read(run.result.log);
+  run.errors = read(run.result.errors);
   return run;
 }
 
@@ -91,7 +99,8 @@ ComparedRun job_run(const observe::JobTrace& trace, const observe::BlobDirectory
   const observe::FilePast past(trace);
   for (const ComparedRun& one : replicas) {
     for (const auto& [path, state] : one.result.files) {
-      if (!is_distorted(one.notes.mode)) result.files[path] = state_after_job(trace, past, path);
+      if (!is_distorted(one.notes.mode))
+        result.files[path] = state_after_job(trace, past, path, state.entry.kind);
     }
   }
   // An unobserved file may differ from one of the replica's only by a date or host in its name.
@@ -117,7 +126,7 @@ ComparedRun job_run(const observe::JobTrace& trace, const observe::BlobDirectory
   for (const auto& [path, state] : trace.after) {
     if (!run.result.files.contains(path) &&
         (is_deleted_or_linked(trace, path, state) || trace.may_have_written(path, state)) &&
-        rule_of(path) != nullptr)
+        rule_of(path) != nullptr && !isolation::native::is_slurm_log(path))
       run.unrepeated.push_back(path);
   }
   return run;

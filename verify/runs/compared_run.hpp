@@ -25,6 +25,7 @@ struct ComparedRun {
   /// Of a job: what it or another process has changed without an event, and the replica has not.
   std::vector<std::string> unrepeated{};
   observe::RunNotes notes{};
+  std::string errors{};  ///< see `RunResult`
 };
 
 /// The rule for a path; null if it is not compared.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -73,52 +75,120 @@ bool has_only_log(const judge::Run& run, const ReplicaRules& rules) {
   return text && native::sorted_lines(*text) == native::sorted_lines(log);
 }
 
-bool is_uncompared(const judge::Excuse& excuse) {
-  return excuse.cause == Cause::varies || excuse.cause == Cause::clock ||
-         excuse.cause == Cause::line_count;
+/// A script that writes nothing, or only says where and when it ran, has its exit status as result.
+bool has_hidden_result(const judge::Part& part) {
+  return std::ranges::any_of(part.excuses, [&](const judge::Excuse& excuse) {
+    return excuse.cause == Cause::clock || (!part.is_log && excuse.cause < Cause::rounding);
+  });
 }
 
-/// Why the excuses leave too little to call the replicas equal; empty if they do not.
-std::string lack_of_evidence(const judge::Judgement& judgement, const ReplicaRules& rules) {
-  for (const judge::Part& part : judgement.parts) {
-    for (const judge::Excuse& excuse : part.excuses) {
-      const Cause cause = excuse.cause;
-      if (cause == Cause::varies && !rules.is_witness_independent)
-        return part.name + ": it differs, and no third node can tell why";
-      const bool may_hide_result =
-          is_uncompared(excuse) || (!part.is_log && (cause == Cause::host || cause == Cause::date ||
-                                                     cause == Cause::temporary_name));
-      if (may_hide_result && !(part.is_log ? judgement.has_computed : judgement.has_solid_result))
-        return part.name + ": it differs in every replica, and there is no other result";
+/// The part that leaves no result to deliver; null if there is none.
+const judge::Part* part_without_result(const ReplicaJudgement& found) {
+  const judge::Standing standing = found.conclusion.standing;
+  const auto part = std::ranges::find_if(found.parts, [&](const judge::Part& one) {
+    return standing == judge::Standing::varies
+               ? !one.votes.unverified.empty() || one.differs(found.conclusion.varying_run)
+               : standing == judge::Standing::no_result && has_hidden_result(one);
+  });
+  return part == found.parts.end() ? nullptr : &*part;
+}
+
+void describe(ReplicaJudgement& found, bool is_log_alone) {
+  const judge::Votes votes = found.votes();
+  const judge::Part* const empty = part_without_result(found);
+  found.is_decided =
+      !found.conclusion.next && !votes.is_open && empty == nullptr && found.has_result();
+  found.is_partial =
+      !votes.unverified.empty() || !found.uncovered.empty() ||
+      std::ranges::any_of(found.parts, [](const judge::Part& part) {
+        return !part.is_log && std::ranges::any_of(part.excuses, [](const auto& one) {
+          return one.cause != Cause::rule;
+        });
+      });
+  const auto contested = found.contested();
+  if (contested.empty()) {
+    if (found.conclusion.next) found.difference = "an experiment has yet to decide";
+    if (empty != nullptr) {
+      found.difference =
+          empty->name + ": it differs in every replica, and there is no other result";
     }
+    found.is_decided = found.difference.empty();
+    return;
   }
-  return {};
+  found.difference = contested[0]->name + ": " + contested[0]->versions[subject].difference;
+  found.may_be_chance =
+      !votes.weight.is_apart_from_clock ||
+      (!votes.weight.is_precise && std::ranges::any_of(contested, [](const judge::Part* part) {
+        return std::ranges::contains(part->excuses, Cause::clock, &judge::Excuse::cause);
+      }));
+  found.is_only_printed = contested[0]->name == native::printed_name && !is_log_alone;
+  found.is_rounding = std::ranges::all_of(contested, &judge::Part::is_rounding);
 }
 
-bool witness_agrees(const ReplicaJudgement& found, std::size_t run) {
-  return found.has_evidence &&
-         std::ranges::none_of(found.differing(subject), [run](const judge::Part* part) {
-           return part->differs(judge::witness, run);
-         });
+/// Returns whether the stream has lost its middle in a run.
+bool align_stream(std::vector<judge::Run>& runs, std::optional<std::string> judge::Run::*stream,
+                  std::size_t most_bytes) {
+  std::vector<std::string> texts;
+  for (judge::Run& run : runs) texts.push_back(std::move(run.*stream).value_or(""));
+  const bool is_cut = std::max(texts[subject].size(), texts[judge::reference].size()) >= most_bytes;
+  align_cut_logs(texts, most_bytes);
+  for (std::size_t run = 0; run < runs.size(); ++run) runs[run].*stream = std::move(texts[run]);
+  return is_cut;
 }
 
-core::Result<ReplicaJudgement> judge_in_order(std::span<const ReplicaRun> replicas,
+}  // namespace
+
+bool ReplicaJudgement::supports(std::size_t run, std::size_t side) const {
+  const auto is_own_result = [](const judge::Part& part) {
+    return part.differs(judge::voter) && !part.differs(subject) && !part.is_log;
+  };
+  return is_decided && votes().supports(run, side) &&
+         (run != judge::voter || std::ranges::none_of(parts, is_own_result));
+}
+
+void ReplicaJudgement::yield_to(const ReplicaJudgement& other) {
+  const auto varying_in = [](const ReplicaJudgement& found) {
+    std::set<std::string> names;
+    for (const judge::Part& part : found.parts) {
+      if (std::ranges::contains(part.votes.unverified, Cause::varies, &judge::Excuse::cause))
+        names.insert(part.name);
+    }
+    return names;
+  };
+  std::set<std::string> own = varying_in(*this);
+  const std::set<std::string> others = varying_in(other);
+  if (!difference.empty() || !other.difference.empty() || own == others ||
+      !std::ranges::includes(own, others))
+    return;
+  for (const std::string& name : others) own.erase(name);
+  difference = *own.begin() + ": two other replicas agree on it";
+  may_be_chance = true;
+}
+
+core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replicas,
                                               const ReplicaRules& rules) {
   std::vector<judge::Run> runs;
-  std::vector<std::string> logs;
+  std::vector<judge::Mode> modes;
   for (const ReplicaRun& replica : replicas) {
     auto run = with_files(replica, runs, rules);
     if (!run) return run.error();
-    logs.push_back(*runs.emplace_back(std::move(*run)).log);
+    modes.push_back(runs.emplace_back(std::move(*run)).mode);
   }
   const bool is_log_alone =
       has_only_log(runs[subject], rules) && has_only_log(runs[judge::reference], rules);
   const core::JobOutput* const log_rule =
       native::comparing_rule(rules.outputs, native::printed_name);
-  align_cut_logs(logs, rules.log_bytes);
-  for (std::size_t run = 0; run < runs.size(); ++run) {
-    if (is_log_alone) runs[run].files.erase(native::printed_name);
-    runs[run].log = log_rule == nullptr ? std::nullopt : std::optional(std::move(logs[run]));
+  std::map<std::string, std::string> uncovered;
+  for (const auto& [name, stream] : {std::pair(native::printed_name, &judge::Run::log),
+                                     {judge::errors_name, &judge::Run::errors}}) {
+    // Without other files, the summary has a digest of the whole standard output.
+    if (align_stream(runs, stream, rules.log_bytes) && log_rule != nullptr &&
+        !runs[subject].files.contains(name))
+      uncovered[name] = "all but its first and last 8 MiB";
+  }
+  for (judge::Run& run : runs) {
+    if (is_log_alone) run.files.erase(native::printed_name);
+    if (log_rule == nullptr) run.log = run.errors = std::nullopt;
   }
   isolation::observe::JobTrace trace;
   if (rules.script.find("squeue") != std::string::npos) trace.programs.insert("squeue");
@@ -135,61 +205,12 @@ core::Result<ReplicaJudgement> judge_in_order(std::span<const ReplicaRun> replic
       .is_parallel = rules.has_several_tasks || !is_log_alone,
       .script = rules.script,
       .without_site = [&](std::string text) { return without_additions(std::move(text), trace); },
-      .remembered = rules.remembered,
-      .is_tie_break = true};
+      .remembered = rules.remembered};
   asked.log.path = native::printed_name;
-  const auto is_like = [&](std::size_t run) {
-    return std::ranges::equal(runs[run].files, runs.back().files, [](const auto& a, const auto& b) {
-      return a.first == b.first && a.second.digest == b.second.digest;
-    });
-  };
-  // A tie-break is attested with its own files, such as those with its dates.
-  const bool has_own_files =
-      is_distorted(runs.back().mode) && !is_like(subject) && !is_like(judge::reference);
   ReplicaJudgement found{judge::judge(std::move(runs), asked)};
-  const auto disputed = found.differing(subject);
-  found.difference = lack_of_evidence(found, rules);
-  found.has_evidence = found.difference.empty();
-  found.is_partial = std::ranges::any_of(found.parts, [&](const judge::Part& part) {
-    if (!part.is_log) {
-      return std::ranges::any_of(part.excuses,
-                                 [](const auto& one) { return one.cause != Cause::rule; });
-    }
-    return is_log_alone &&
-           std::ranges::count(part.excuses, Cause::varies, &judge::Excuse::cause) != 0;
-  });
-  found.is_partial = found.is_partial || has_own_files;
-  if (disputed.empty()) return found;
-  found.difference = disputed[0]->name + ": " + disputed[0]->versions[subject].difference;
-  found.may_be_chance = std::ranges::all_of(disputed, [](const judge::Part* part) {
-    return !part->remainder.is_apart_from_clock ||
-           (!part->remainder.is_precise && std::ranges::any_of(part->excuses, is_uncompared));
-  });
-  found.is_only_printed = disputed[0]->is_log && !is_log_alone;
-  found.is_rounding = std::ranges::all_of(disputed, &judge::Part::is_rounding);
-  return found;
-}
-
-}  // namespace
-
-core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replicas,
-                                              const ReplicaRules& rules) {
-  auto found = judge_in_order(replicas, rules);
-  if (!found || replicas.size() <= judge::witness) return found;
-  found->supported = {witness_agrees(*found, subject), witness_agrees(*found, judge::reference)};
-  const bool follows_reference = found->supported[judge::reference];
-  if (found->difference.empty() || !found->has_evidence ||
-      (found->supported[subject] && !follows_reference))
-    return found;
-  // An excuse gives the witness the value of whichever is the reference. That is a vote only if it
-  // does so for just one of the replicas.
-  const auto swapped = judge_in_order(
-      std::array{replicas[judge::reference], replicas[subject], replicas[judge::witness]}, rules);
-  if (!swapped) return swapped.error();
-  const bool follows_subject = witness_agrees(*swapped, judge::reference);
-  found->supported[judge::reference] = follows_reference && !follows_subject;
-  if (follows_subject && !follows_reference && !swapped->difference.empty())
-    found->supported[subject] = true;
+  found.uncovered = std::move(uncovered);
+  found.conclusion = conclude(found, modes, false);
+  describe(found, is_log_alone);
   return found;
 }
 

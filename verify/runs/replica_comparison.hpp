@@ -1,10 +1,10 @@
 #pragma once
 
-#include <array>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "verify/judge/experiments.hpp"
 #include "verify/judge/judge.hpp"
 
 // Passes the replicas of `--nexa-redundancy` to the judge.
@@ -12,7 +12,7 @@
 namespace nexa::verify::runs {
 
 struct ReplicaRun {
-  judge::Run run;       ///< with its log, and without its files
+  judge::Run run;       ///< with its streams, and without its files
   std::string summary;  ///< the directory that `summarize_changes` has written
 };
 
@@ -22,24 +22,26 @@ struct ReplicaRules {
   std::size_t log_bytes = 0;  ///< a log of this size has lost its middle
   std::string script{};
   bool has_several_tasks = false;
-  bool is_witness_independent = true;  ///< otherwise one faulty node can cause three versions
   judge::Lessons remembered{};
 };
 
 struct ReplicaJudgement : judge::Judgement {
-  std::string difference{};      ///< for a person; empty if the two replicas agree
+  judge::Conclusion conclusion{};
+  std::string difference{};      ///< for a person; empty if the first two replicas agree
   bool is_only_printed = false;  ///< the difference, beside files that agree
   bool is_rounding = false;
-  bool may_be_chance = false;  ///< all differences may follow the clock or the duration
-  bool is_partial = false;     ///< a file has excuses, or the only result has varying lines
-  bool has_evidence = true;    ///< the excuses leave a result to compare
-  std::array<bool, 2> supported{};
+  bool may_be_chance = false;  ///< a lost vote is no evidence against the node
+  bool is_partial = false;     ///< a file has excuses, or a value is unverified
+  bool is_decided = false;     ///< the votes are final, and leave a result
 
-  /// Whether the witness has the version of this run wherever the two replicas differ.
-  [[nodiscard]] bool is_supported(std::size_t run) const { return supported.at(run); }
+  /// Whether a further run has the version of `side` wherever the first two differ.
+  [[nodiscard]] bool supports(std::size_t run, std::size_t side) const;
+  /// `other` is that of another subject. If it equals the reference in a file in which this one
+  /// varies, those two are the majority. That is no evidence against a node.
+  void yield_to(const ReplicaJudgement& other);
 };
 
-/// `replicas` are two whose clocks were left alone, and possibly a witness.
+/// `replicas` are the subject, the reference, and the experiments or else a third ordinary one.
 /// Errors: those of reading the summaries.
 core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replicas,
                                               const ReplicaRules& rules);

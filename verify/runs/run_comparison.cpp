@@ -59,11 +59,13 @@ class CheckComparison {
         .zone = trace_.launch.variable("TZ"),
         .without_site =
             [this](std::string text) { return without_additions(std::move(text), trace_); },
-        .remembered = rules_.remembered};
+        .remembered = rules_.remembered,
+        .shares_errors =
+            trace_.shares_log || trace_.launch.variables.contains("SLURM_ARRAY_TASK_ID")};
     for (const std::string& path : rules_.appended) rules.appended.insert(name_of(path));
     for (const auto& [name, path] : paths_) add_path(name, path);
     for (const std::string& path : runs_[subject].unrepeated) {
-      not_compared_[name_of(path)] =
+      uncovered_[name_of(path)] =
           trace_.may_have_written(path, trace_.after.at(path))
               ? "it was written while the job ran, but not by the replica"
               : "it was deleted, moved or linked while the job ran, but not by the replica";
@@ -72,7 +74,9 @@ class CheckComparison {
     CheckJudgement found{judge::judge(std::move(judged_), rules), {}};
     found.moves = moves_;
     found.not_compared = std::move(not_compared_);
+    found.uncovered = std::move(uncovered_);
     std::erase_if(found.parts, [&](const judge::Part& part) { return note_sharing(part, found); });
+    if (found.files == 0 && !found.shared.empty()) found.has_computed = false;
     return found;
   }
 
@@ -105,7 +109,7 @@ class CheckComparison {
     const bool is_moved =
         is(subject, FileKind::file) && native::is_placeholder(state_in(reference, path).entry);
     if (is_moved && trace_.result.files.contains(path)) {
-      not_compared_[name] = "the job copied it, and the replica moved it";
+      uncovered_[name] = "the job copied it, and the replica moved it";
       return;
     }
     if (is_moved || is_deleted) return void(++moves_);
@@ -135,22 +139,31 @@ class CheckComparison {
     const std::string name = native::printed_name;
     const observe::Launch& launch = trace_.launch;
     const core::JobOutput* const asked = native::comparing_rule(launch.rules, name);
-    if (launch.errors != launch.output && native::entry_at(launch.errors).bytes != 0)
-      not_compared_[name_of(launch.errors)] = "standard error";
-    if (asked == nullptr || trace_.result.log.empty()) {
-      not_compared_[name] = asked == nullptr ? "excluded" : "the job has no output file";
-      return;
-    }
+    if (asked == nullptr) return void(not_compared_[name] = "excluded");
     rules.log = *asked;
     rules.log.path = name;
+    if (launch.output.empty()) {
+      not_compared_[name] = "the job has no output file";
+    } else {
+      add_stream(name, trace_.result.log, &ComparedRun::log, &judge::Run::log);
+    }
+    if (launch.errors != launch.output && !launch.errors.empty()) {
+      add_stream(judge::errors_name, trace_.result.errors, &ComparedRun::errors,
+                 &judge::Run::errors);
+    }
+  }
+
+  void add_stream(const std::string& name, const std::string& digest,
+                  std::string ComparedRun::*from, std::optional<std::string> judge::Run::*to) {
+    if (digest.empty()) return void(uncovered_[name] = "the job's version was not kept");
     std::vector<std::string> logs;
-    for (const ComparedRun& run : runs_) logs.push_back(run.log);
+    for (const ComparedRun& run : runs_) logs.push_back(run.*from);
     // Otherwise the digests of their middles are compared as lines.
     if (compare_middles(logs[subject], logs[reference]) == Middles::unknown) {
-      not_compared_[name] = "all but its first and last 8 MiB";
+      uncovered_[name] = "all but its first and last 8 MiB";
       align_cut_logs(logs, observe::longest_log);
     }
-    for (std::size_t run = 0; run < logs.size(); ++run) judged_[run].log = std::move(logs[run]);
+    for (std::size_t run = 0; run < logs.size(); ++run) judged_[run].*to = std::move(logs[run]);
   }
 
   /// Returns whether other writers leave nothing of the part to compare.
@@ -162,23 +175,24 @@ class CheckComparison {
           trace_.notes.readings.empty())
         return false;
       found.lessons[examined];
-      found.not_compared[part.name] =
+      found.uncovered[part.name] =
           "other jobs write to the same file, and it lacks lines that the replica printed";
       found.has_log = false;
       found.has_computed = found.has_computed && found.files != 0;
       return true;
     }
-    if (part.is_log || part.foreign_lines == 0 || part.differs(subject)) return false;
-    if (trace_.overwritten.contains(paths_.at(part.name)) && !part.has_foreign_lines_between) {
+    if (part.foreign_lines == 0 || part.differs(subject)) return false;
+    if (!part.is_log && trace_.overwritten.contains(paths_.at(part.name)) &&
+        !part.has_foreign_lines_between) {
       found.not_compared[part.name] = "the lines before those that the replica appended";
       return false;
     }
-    found.not_compared[part.name] =
+    found.uncovered[part.name] =
         "it has the replica's lines, and " + std::to_string(part.foreign_lines) +
         " more that other jobs may have appended, such as '" +
         part.foreign_example.substr(0, part.foreign_example.find('\n')) + '\'';
     // The tasks of an array are known to have company.
-    if (!trace_.launch.variables.contains("SLURM_ARRAY_TASK_ID")) {
+    if (!part.is_log && !trace_.launch.variables.contains("SLURM_ARRAY_TASK_ID")) {
       --found.files;
       found.shared = part.name;
     }
@@ -191,6 +205,7 @@ class CheckComparison {
   std::vector<judge::Run> judged_;
   std::map<std::string, std::string> paths_;  ///< by name
   std::map<std::string, std::string> not_compared_;
+  std::map<std::string, std::string> uncovered_;
   std::uint64_t moves_ = 0;
 };
 

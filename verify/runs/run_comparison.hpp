@@ -22,10 +22,6 @@ struct CheckRules {
 /// Files have their names in the result, and the printed output is `native::printed_name`.
 struct CheckJudgement : judge::Judgement {
   std::string shared;  ///< a file with lines that other jobs may have appended; empty: none
-
-  [[nodiscard]] bool has_compared() const {
-    return (files != 0 || shared.empty()) && (has_computed || moves != 0);
-  }
 };
 
 /// Judges a job and its replicas, in this order.

@@ -19,6 +19,7 @@
 #include "isolation/observe/past_view.hpp"
 #include "isolation/observe/scratch_results.hpp"
 #include "protocol/observed_job_json.hpp"
+#include "verify/judge/lessons.hpp"
 #include "worker/checks/check_experiment.hpp"
 #include "worker/checks/check_stage.hpp"
 #include "worker/checks/replica_report.hpp"
@@ -112,12 +113,15 @@ class ReplicaJudge {
       return scratch_.holds(path) ? nullptr
                                   : observe::rule_for(inputs_.trace.launch, path, inputs_.caches);
     };
+    judge::Sources sources;
+    for (const auto& [path, version] : seen.sources())
+      sources[judge::hash_text(1, path)] = judge::hash_text(1, version);
     const runs::CheckRules rules{inputs_.trace,
                                  rule_of,
                                  stage_.log(view_.replica, "compared"),
                                  seen.appended(),
                                  inputs_.read(inputs_.trace.script),
-                                 judge::parse_lessons(inputs_.read(inputs_.task.lessons))};
+                                 judge::lessons_for(inputs_.read(inputs_.task.lessons), sources)};
     if (auto made = base::make_folder(rules.scratch); !made) return made.error();
     runs_ = earlier_runs(inputs_);
     if (runs_.empty() && !inputs_.task.first_result.empty())
@@ -139,7 +143,7 @@ class ReplicaJudge {
     report.reason = base::plain_line(report.reason.substr(0, 1000));
     nlohmann::ordered_json header{{"details", keep(details_of(judgement, found, rules.scratch))}};
     if (report.finding.matches_job && report.finding.matches_first && !judgement.lessons.empty())
-      header["lessons"] = keep(to_bytes(joined_lessons(judgement.lessons, rules.remembered)));
+      header["lessons"] = keep(to_stored(judgement.lessons, rules.remembered, sources));
     base::JsonRecord(header).object("report",
                                     [&](base::JsonRecord& json) { check_fields(json, report); });
     return header;
@@ -156,6 +160,11 @@ class ReplicaJudge {
         isolation::native::entry_at(earlier_log(inputs_.trace, inputs_.blobs)).bytes);
     replica.result.files = std::exchange(replica.result, own.result).files;
     replica.result.log = keep(replica.log);
+    if (!inputs_.trace.result.errors.empty()) {
+      replica.errors =
+          observe::read_log(observe::open_quietly(stage_.log(view_.replica, "stderr")), 0);
+      replica.result.errors = keep(replica.errors);
+    }
     replica.notes = own.notes;
     // Large files of earlier replicas are not kept, but this one may have the same.
     std::map<std::string, std::string> contents;
@@ -186,12 +195,6 @@ class ReplicaJudge {
     }
   }
 
-  static judge::Lessons joined_lessons(judge::Lessons lessons, judge::Lessons earlier) {
-    if (lessons.size() + earlier.size() <= judge::most_lessons) lessons.merge(earlier);
-    while (lessons.size() > judge::most_lessons) lessons.erase(lessons.begin());
-    return lessons;
-  }
-
   [[nodiscard]] std::string details_of(const judge::Judgement& judgement,
                                        const ReplicaReport& found,
                                        const std::string& scratch) const {
@@ -205,8 +208,7 @@ class ReplicaJudge {
     }
     if (finding.matches_first && !finding.matches_job && !inputs_.task.job.is_drawn()) {
       std::set<std::string> names;
-      for (const judge::Part* const part : judgement.differing(judge::subject))
-        names.insert(part->name);
+      for (const judge::Part* const part : judgement.contested()) names.insert(part->name);
       const std::string kept =
           keep_files(inputs_, runs_[judge::reference],
                      [&](const std::string& /*path*/, const std::string& name) {

@@ -49,7 +49,8 @@ class Reporter {
         runs_(all),
         judgement_(judgement),
         seen_(seen),
-        differing_(judgement.differing(subject)),
+        votes_(judgement.votes()),
+        differing_(votes_.is_contested() ? judgement.contested() : judgement.differing(subject)),
         difference_(difference_text(differing_, subject)) {}
 
   ReplicaReport run() && {
@@ -69,12 +70,13 @@ class Reporter {
   }
 
   void describe_difference() {
-    const judge::Remainder left = judgement_.remainder();
-    finding_.may_be_chance = !left.is_precise;
+    // A fault sets one run apart.
+    const bool is_mixed = !votes_.disputed.empty() && !votes_.refuted.empty();
+    finding_.may_be_chance = !votes_.weight.is_precise || is_mixed;
     finding_.may_be_harmless =
-        describes_node(inputs_.trace) ||
+        is_mixed || describes_node(inputs_.trace) ||
         std::all_of(differing_.begin(), differing_.end(), [](const judge::Part* part) {
-          return part->is_rounding || !part->remainder.is_apart_from_clock;
+          return part->is_rounding || !part->votes.weight.is_apart_from_clock;
         });
     // Equal commands that run at once may get each other's random bytes.
     if (found_.notes.mode == judge::Mode::replay && inputs_.trace.is_parallel)
@@ -116,13 +118,13 @@ class Reporter {
     return finding_.obstacle != Obstacle::none;
   }
 
-  void confirm(std::size_t run) {
+  void confirm(judge::Standing standing) {
     found_.shown = reference;
-    if (!judgement_.has_compared() && !judgement_.shared.empty()) {
+    if (standing == judge::Standing::no_result && !judgement_.shared.empty()) {
       return set(Obstacle::other_writers,
-                 judgement_.shared + ": " + judgement_.not_compared.at(judgement_.shared));
+                 judgement_.shared + ": " + judgement_.uncovered.at(judgement_.shared));
     }
-    if (!judgement_.has_compared()) {
+    if (standing == judge::Standing::no_result) {
       return set(Obstacle::nothing_compared,
                  judgement_.files != 0 || judgement_.has_log
                      ? "apart from what is excused, it wrote only text from its script"
@@ -134,8 +136,8 @@ class Reporter {
                      (doubt->kind == observe::Doubt::Kind::not_kept ? keeping_hint : ""));
     }
     finding_.matches_job = true;
-    finding_.matches_first =
-        runs_.size() > 2 && (run == reference || !judgement_.remainder().is_apart_from_clock);
+    finding_.is_partial = standing == judge::Standing::partly;
+    finding_.matches_first = runs_.size() > 2 && !votes_.weight.is_apart_from_clock;
     found_.report.reason = judgement_.summary();
   }
 
@@ -150,12 +152,11 @@ class Reporter {
     const judge::Conclusion conclusion =
         conclude(judgement_, modes, !inputs_.task.job.is_drawn() && found_.notes.obstacle == 0);
     if (!is_first) finding_.experiment = Experiment::last;
-    if (conclusion.reproduced_by) return confirm(*conclusion.reproduced_by);
+    using enum judge::Standing;
+    if (conclusion.standing == confirmed || conclusion.standing == partly ||
+        conclusion.standing == no_result)
+      return confirm(conclusion.standing);
     if (find_obstacle(!conclusion.next || has_other_status(subject))) return;
-    if (!inputs_.task.has_experiments) {
-      return set(Obstacle::unsupported,
-                 difference_ + " differs, and nexad is too old to examine that");
-    }
     if (modes.back() >= judge::Mode::shift && has_other_status(runs_.size() - 1) &&
         !has_other_status(subject)) {
       return set(Obstacle::replica_failed,
@@ -174,17 +175,22 @@ class Reporter {
       if (!is_first) finding_.experiment = Experiment::undecided;
       return;
     }
-    finding_.matches_first = conclusion.variation == judge::Variation::none;
-    if (!finding_.matches_first) describe_variation(conclusion.varying_run, conclusion.variation);
+    finding_.matches_first = conclusion.standing == outvoted;
+    if (conclusion.standing == varies)
+      describe_variation(conclusion.varying_run, conclusion.variation);
+    if (conclusion.standing == open) describe_variation(judge::voter, judge::Variation::unknown);
   }
 
   void report_own_nodes() {
     const std::size_t own = runs_.size() - 1;
-    finding_.matches_job = judgement_.agree(subject, own);
+    const auto has_values_of = [&](std::size_t side) {
+      return own == judge::voter ? judgement_.agree(own, side) : votes_.supports(own, side);
+    };
+    finding_.matches_job = has_values_of(subject);
     if (finding_.matches_job) return;
-    finding_.matches_first = own != 2 && judgement_.agree(own, reference);
+    finding_.matches_first = own != judge::voter && has_values_of(reference);
     if (find_obstacle(true)) return;
-    if (own == 2) return set(Obstacle::replica_failed, "no experiment has run");
+    if (own == judge::voter) return set(Obstacle::replica_failed, "no experiment has run");
     if (!finding_.matches_first) describe_variation(own, judge::Variation::race);
   }
 
@@ -193,11 +199,6 @@ class Reporter {
     found_.variation = variation;
     std::string& reason = found_.report.reason;
     reason = difference_text(judgement_.differing(run), run);
-    // What varies must not hide what may be wrong.
-    std::vector<const judge::Part*> steady = differing_;
-    std::erase_if(steady, [&](const judge::Part* part) { return part->differs(run); });
-    if (!steady.empty())
-      reason += "; they agree against the job in " + difference_text(steady, subject);
     if (variation != judge::Variation::unknown)
       reason.append("; the cause is ") += explanation_of(variation);
   }
@@ -206,6 +207,7 @@ class Reporter {
   std::span<const verify::runs::ComparedRun> runs_;
   const verify::runs::CheckJudgement& judgement_;
   const observe::SeenFiles& seen_;
+  judge::Votes votes_;
   std::vector<const judge::Part*> differing_;
   std::string difference_;
   ReplicaReport found_;

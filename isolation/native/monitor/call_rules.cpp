@@ -13,6 +13,7 @@
 #include "isolation/native/bookkeeping.hpp"
 #include "isolation/native/file_list.hpp"
 #include "isolation/native/monitor/slurm_commands.hpp"
+#include "isolation/native/mount_table.hpp"
 #include "isolation/native/placeholder.hpp"
 #include "isolation/native/records.hpp"
 #include "isolation/readings/recording.hpp"
@@ -90,7 +91,7 @@ CallReply CallRules::decide(const PendingCall& call) {
     case CallKind::open_new:
       return open_file(call, *path);
     case CallKind::make_directory:
-      if (stage_.is_of_array_task()) lookups_.note_new_directory(*path);
+      if (!view_.is_check()) lookups_.note_new_directory(*path);
       if (touches_) touches_->note_lookup(call);
       return make_entry(call, *path);
     case CallKind::make_node:
@@ -285,23 +286,18 @@ std::optional<CallReply> CallRules::check_write(const PendingCall& call,
   const bool makes_directory = call.shape->kind == CallKind::make_directory;
   const Refusal refusal{makes_directory ? Refusal::Kind::new_directory : Refusal::Kind::write,
                         outside};
-  // With an altered clock, a replica would expire the entries of a real cache, or postdate them.
-  const std::string library = readings::directory_beside(stage_.input(view_.replica) + '/');
-  if (view_.is_check() || (!cache.empty() && entry_at(library).kind != FileKind::deleted)) {
-    const bool is_optional = cache.ends_with("/__pycache__") || cache == "/run/user";
-    return is_optional ? CallReply::answer(EROFS) : refuse(refusal);
-  }
-  if (cache.empty()) {
-    // The first job in a new home directory creates the parents of caches too.
-    for (const char* parent : {"/.config", "/.local", "/.local/share", "/.conda", "/.julia"}) {
-      if (makes_directory && outside.ends_with(parent)) return std::nullopt;
-    }
-    return refuse(refusal);
-  }
-  if (!cache.ends_with("/__pycache__")) {
-    note("the replicas shared the cache '" + cache + "'; its content is not verified");
-  }
-  return std::nullopt;
+  const auto has = [&](const char* name) {
+    const std::string directory = readings::directory_beside(stage_.input(view_.replica) + '/');
+    return entry_at(directory + '/' + name).kind != FileKind::deleted;
+  };
+  // Programs do without these. Only a run that stands for the plain job writes to them.
+  if (cache.ends_with("/__pycache__") || cache == "/run/user")
+    return has(readings::library_name) ? std::optional(CallReply::answer(EROFS)) : std::nullopt;
+  // The next replica could take a result from a shared cache, and an altered clock would expire it.
+  const bool may_write =
+      !cache.empty() && !view_.is_check() && !has(readings::replay_name) &&
+      is_on_own_disk(std::filesystem::path(outside).parent_path(), stage_.directory());
+  return may_write ? std::nullopt : std::optional(refuse(refusal));
 }
 
 std::optional<CallReply> CallRules::materialize(const ViewedPath& path, bool keeps_content) {

@@ -35,7 +35,6 @@ std::int64_t shift_of(Source source) {
     case Source::calendar:
       return shift_s * second_ns + shift_ns;
     case Source::monotonic:
-    case Source::cycles:
       return monotonic_shift_ns;
     case Source::processor:
       return 1001;  // programs print this clock as it is, but may also seed from it

@@ -8,7 +8,7 @@
 namespace nexa::isolation::readings {
 
 /// Times are in nanoseconds.
-enum class Source : std::uint8_t { calendar, monotonic, cycles, processor, counter };
+enum class Source : std::uint8_t { calendar, monotonic, processor, counter };
 
 /// What the caller gets in place of a real reading. `field` is that of `CallerStream`.
 std::int64_t reading_for(const void* caller, Source source, std::uint64_t field, std::int64_t real);

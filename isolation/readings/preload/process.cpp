@@ -20,7 +20,6 @@
 #include <cstring>
 
 #include "isolation/readings/preload/clocks.hpp"
-#include "isolation/readings/preload/cycle_counter.hpp"
 #include "isolation/readings/preload/interpose.hpp"
 #include "isolation/readings/preload/random_sources.hpp"
 #include "isolation/readings/preload/stream.hpp"
@@ -116,7 +115,6 @@ void before_fork() {
 
 void after_fork() {
   process.may_list_libraries = false;
-  trap_cycle_counter(nullptr);
   begin_thread(key_of_fork);
   Stream(process_stream).record(::getpid());
 }
@@ -160,7 +158,6 @@ void after_fork() {
   Stream(process_stream).record(::getpid());
   register_fork_handlers(before_fork, nullptr, after_fork, nullptr);
   note_descriptor(STDIN_FILENO);
-  start_cycle_counter();
 }
 
 /// Another node reads the record of a job with several.
@@ -178,7 +175,6 @@ struct ThreadStart {
 
 void* run_thread(void* allocated) {
   const ThreadStart start = *static_cast<ThreadStart*>(allocated);
-  trap_cycle_counter(reinterpret_cast<const void*>(start.function));
   ::munmap(allocated, sizeof start);
   begin_thread(start.key);
   return start.function(start.argument);
@@ -201,9 +197,8 @@ bool is_in_library(const void* address, std::initializer_list<std::string_view> 
       return std::strncmp(base_name(library.dlpi_name).data(), name.data(), name.size()) == 0;
     };
     const auto has_address = [&](const auto& part) {
-      return address == nullptr ||
-             reinterpret_cast<std::uintptr_t>(address) - library.dlpi_addr - part.p_vaddr <
-                 part.p_memsz;
+      return reinterpret_cast<std::uintptr_t>(address) - library.dlpi_addr - part.p_vaddr <
+             part.p_memsz;
     };
     return std::any_of(names.begin(), names.end(), is_named) &&
            std::any_of(library.dlpi_phdr, library.dlpi_phdr + library.dlpi_phnum, has_address);

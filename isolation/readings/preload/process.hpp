@@ -20,8 +20,7 @@ struct Process {
 // NOLINTNEXTLINE(bugprone-dynamic-static-initializers): its definition is constinit.
 extern Process process;
 
-/// Whether the address lies in a shared library whose name starts with one of `names`. With a null
-/// address: whether such a library is loaded.
+/// Whether the address lies in a shared library whose name starts with one of `names`.
 bool is_in_library(const void* address, std::initializer_list<std::string_view> names);
 
 }  // namespace nexa::isolation::readings

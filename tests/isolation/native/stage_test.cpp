@@ -83,8 +83,11 @@ class NativeStage : public ::testing::Test {
   }
 
   core::Result<Delivered> deliver() {
-    return deliver_changes(stage_, 1, changes_of(stage_, 1).value(),
-                           delivery_rules(stage_, 1, ".job"));
+    const FileList changes = changes_of(stage_, 1).value();
+    const auto delivered =
+        deliver_changes({&stage_, 1}, 1, {&changes, 1}, delivery_rules(stage_, 1, ".job"));
+    if (!delivered) return delivered.error();
+    return delivered->front();
   }
 
   /// Takes the backup away, and returns the user's directory.
@@ -233,6 +236,20 @@ TEST_F(NativeStage, CanBeDeliveredASecondTime) {
   }
   EXPECT_EQ(finish(), tree);
   EXPECT_EQ(backup_, (Tree{{"changed", "1"}, {"gone", "1"}}));
+}
+
+TEST_F(NativeStage, DeletesNoInputBeforeItsProductIsInPlace) {
+  start({{"in", "data"}, {"archive", "/"}});
+  put(work_, {{"archive/in.gz", "packed"}});
+  fs::remove(work_ + "/in");
+  summary();
+  fs::remove(home_.file("archive"));
+  fs::create_symlink("/proc", home_.file("archive"));  // nobody can write there
+  EXPECT_FALSE(deliver());
+  EXPECT_TRUE(fs::exists(home_.file("in")));
+  fs::remove(home_.file("archive"));
+  ASSERT_TRUE(deliver());
+  EXPECT_EQ(finish(), (Tree{{"archive/in.gz", "packed"}}));
 }
 
 TEST_F(NativeStage, MergesOnlyWhatTheScriptAppended) {

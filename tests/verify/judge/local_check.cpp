@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <nlohmann/json.hpp>
 #include <random>
 #include <sstream>
 
@@ -97,7 +98,8 @@ void expect_changes_to_count(LocalCheck& lab, int count) {
       std::ofstream(lab.scratch.file("changed")) << text;
     }
     const std::size_t begin = text.rfind('\n', offset) + 1;
-    EXPECT_FALSE(judge(runs, lab.rules).agree(subject, reference))
+    const Votes votes = judge(runs, lab.rules).votes();
+    EXPECT_TRUE(runs.size() == 2 ? votes.is_open : !votes.disputed.empty())
         << name << ", column " << offset - begin << ": " << text.substr(begin, 100);
   }
 }
@@ -155,11 +157,18 @@ std::string LocalCheck::check(const std::string& script, bool replays) {
     judgement = judge(runs, rules);
     conclusion = conclude(judgement, modes, true);
   }
-  if (conclusion.variation != Variation::none) return std::string(name_of(conclusion.variation));
-  if (!conclusion.reproduced_by)
-    return judgement.remainder().is_apart_from_clock ? "outvoted" : "differs";
-  rules.remembered.insert(judgement.lessons.begin(), judgement.lessons.end());
-  return judgement.has_computed ? "confirmed" : "constants";
+  return outcome_of(conclusion, rules.remembered);
+}
+
+std::string LocalCheck::outcome_of(const Conclusion& conclusion, Lessons& remembered) const {
+  if (conclusion.standing == Standing::varies) return std::string(name_of(conclusion.variation));
+  if (conclusion.standing == Standing::open) return "open";
+  if (conclusion.standing == Standing::outvoted)
+    return judgement.votes().weight.is_apart_from_clock ? "outvoted" : "differs";
+  remembered.insert(judgement.lessons.begin(), judgement.lessons.end());
+  return conclusion.standing == Standing::confirmed ? "confirmed"
+         : conclusion.standing == Standing::partly  ? "partly"
+                                                    : "constants";
 }
 
 std::string LocalCheck::verify(const std::string& script) {
@@ -168,40 +177,32 @@ std::string LocalCheck::verify(const std::string& script) {
                                  .outputs = {{.path = "."}},
                                  .log_bytes = 1U << 24U,
                                  .script = script,
-                                 .remembered = of_tie_breaks_};
+                                 .remembered = of_verified_jobs_};
   runs.clear();
   std::vector<runs::ReplicaRun> all;
   const auto add = [&](Mode mode) {
-    add_run(mode, is_distorted(mode));
+    add_run(mode, mode != Mode::record_job);
     runs::ReplicaRun& replica =
         all.emplace_back(runs::ReplicaRun{runs.back(), scratch.file(runs.back().hosts[0])});
     if (replica.run.files.empty())
       std::ofstream(replica.summary + "/stdout.txt") << *replica.run.log;
     replica.run.files.clear();
-    replica.run.ids.clear();
   };
-  const auto outcome = [&](std::size_t first, std::size_t second) -> std::string {
+  add(Mode::record_job);
+  Conclusion conclusion{.next = Mode::record};
+  while (conclusion.next) {
+    add(*conclusion.next);
     const runs::ReplicaJudgement found = judge_replicas(all, asked).value();
     judgement = static_cast<const Judgement&>(found);
-    is_chance_vote = found.may_be_chance && !found.is_rounding && all.size() > witness &&
-                     found.is_supported(first) != found.is_supported(second);
-    if (found.difference.empty()) return "confirmed";
-    const bool is_outvoted =
-        all.size() > witness && found.is_supported(second) && !found.is_supported(first);
-    return is_outvoted ? "outvoted" : "failed";
-  };
-  add(Mode::record);
-  add(Mode::record);
-  if (outcome(subject, reference) != "confirmed") add(Mode::distort);
-  std::string found = outcome(subject, reference);
-  std::swap(all[subject], all[reference]);
-  EXPECT_EQ(outcome(reference, subject), found) << report();
-  if (found == "confirmed") of_tie_breaks_.merge(judgement.lessons);
-  return found;
+    conclusion = found.conclusion;
+  }
+  return outcome_of(conclusion, of_verified_jobs_);
 }
 
 std::string LocalCheck::report() const {
-  std::string text;
+  std::string text = to_json(judgement, subject)["unverified"].dump(
+                         1, ' ', false, nlohmann::json::error_handler_t::replace) +
+                     '\n';
   for (std::size_t run = 0; run < std::min<std::size_t>(runs.size(), 3); ++run) {
     for (const Part* const part : judgement.differing(run)) {
       text += "run " + std::to_string(run) + ": " + difference_text({part}, run) + '\n';
@@ -224,20 +225,20 @@ void check_programs(const std::string& directory, int checks, int changes) {
         (' ' + std::string(chosen) + ' ').find(' ' + name + ' ') == std::string::npos)
       continue;
     SCOPED_TRACE(name);
+    const std::string expected = content_of(file).contains("\n# partly: ") ? "partly" : "confirmed";
     LocalCheck lab;
     std::string counts;
     for (int i = 0; i < checks; ++i) {
       const std::string outcome = lab.check(content_of(corpus / "inputs.sh") + content_of(file));
-      EXPECT_EQ(outcome, "confirmed") << lab.report();
+      EXPECT_EQ(outcome, expected) << lab.report();
       counts += ' ' + std::to_string(lab.replicas());
-      if (outcome != "confirmed") break;
+      if (outcome != expected) break;
       if (i == 0) expect_changes_to_count(lab, changes);
     }
     counts += "; with redundancy:";
     for (int i = 0; i < std::min(checks, 3); ++i) {
       const std::string outcome = lab.verify(lab.rules.script);
-      // The tie-break's coarse timings may equal those of one replica, which is then accepted.
-      EXPECT_TRUE(outcome == "confirmed" || lab.is_chance_vote) << outcome << '\n' << lab.report();
+      EXPECT_EQ(outcome, expected) << lab.report();
       counts += ' ' + std::to_string(lab.runs.size());
     }
     std::cout << name << ", replicas:" << counts << '\n' << std::flush;

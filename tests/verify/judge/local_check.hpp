@@ -15,11 +15,10 @@ class LocalCheck {
  public:
   LocalCheck();
 
-  /// `confirmed`, `constants`, `outvoted`, `differs` if that would blame no node, or the name of a
-  /// `Variation`. Later checks use the lessons of earlier ones.
+  /// `confirmed`, `partly`, `constants`, `outvoted`, `differs` if that would blame no node, or the
+  /// name of a `Variation`. Later checks use the lessons of earlier ones.
   std::string check(const std::string& script, bool replays = false);
-  /// As `--nexa-redundancy=2` on node0 and node1: `confirmed`, `outvoted` if the tie-break sides
-  /// with node1 alone, or else `failed`. It judges the two in both orders.
+  /// The same as `--nexa-redundancy=2` on node0 and node1.
   std::string verify(const std::string& script);
   /// Adds those that the last check has not needed.
   void add_experiments();
@@ -31,13 +30,13 @@ class LocalCheck {
   Rules rules;
   std::vector<Run> runs;
   Judgement judgement;
-  bool is_chance_vote = false;  ///< after `verify`: one replica has won, and no node is blamed
 
  private:
   void add_run(Mode mode, bool preloads);
+  std::string outcome_of(const Conclusion& conclusion, Lessons& remembered) const;
 
   std::string record_;
-  Lessons of_tie_breaks_;
+  Lessons of_verified_jobs_;
 };
 
 /// Checks each script of a directory of tests/data/programs/ several times, and then with one

@@ -12,6 +12,7 @@
 #include "formats/job/sbatch_outputs.hpp"
 #include "isolation/observe/end_state.hpp"
 #include "tests/base/scratch.hpp"
+#include "verify/judge/experiments.hpp"
 #include "verify/runs/log_comparison.hpp"
 
 namespace nexa::verify::runs::run_comparison_test {
@@ -20,11 +21,17 @@ namespace {
 using judge::reference;
 using judge::subject;
 
+judge::Standing standing_of(const judge::Judgement& judgement) {
+  return conclude(judgement, std::array{judge::Mode::record_job, judge::Mode::record}, false)
+      .standing;
+}
+
 class Runs : public ::testing::Test {
  protected:
   Runs() {
     trace_.launch.directory = "/w";
     trace_.launch.rules = formats::job::sbatch_outputs({}, true);
+    trace_.launch.output = trace_.launch.errors = "/w/out";
     trace_.result.log = "kept";
   }
 
@@ -113,8 +120,8 @@ TEST_F(Runs, CountNoDeletionAsAFileAndListOneThatTheReplicaLacks) {
       trace_, observe::BlobDirectory(scratch_.path()), {&replica, 1},
       [this](const std::string& path) { return observe::rule_for(trace_.launch, path, {}); });
   const CheckJudgement found = compare(job, replica);
-  EXPECT_EQ(found.summary(), "1 move or deletion and the exit status; not compared: 1");
-  EXPECT_TRUE(found.not_compared.contains("one"));
+  EXPECT_EQ(found.summary(), "1 move or deletion and the exit status; unverified values in one");
+  EXPECT_EQ(standing_of(found), judge::Standing::partly);
 }
 
 TEST_F(Runs, ExcuseOnlyTheLinesThatOthersHaveAppended) {
@@ -128,14 +135,14 @@ TEST_F(Runs, ConfirmNoLoneJobByAFileWithLinesOfUnknownOrigin) {
     return compare(run("n1", {{"table", job}}, "done"), run("n2", {{"table", replica}}, "done"));
   };
   const CheckJudgement lone = tables("hit\nfalse hit\n", "hit\n");
-  EXPECT_FALSE(lone.has_compared());
-  EXPECT_TRUE(lone.not_compared.at("table").ends_with("'false hit'"));
+  EXPECT_EQ(standing_of(lone), judge::Standing::no_result);
+  EXPECT_TRUE(lone.uncovered.at("table").ends_with("'false hit'"));
   EXPECT_FALSE(tables("a\nb\n", "b\na\n").agree(subject, reference));
   trace_.overwritten = {"/w/table"};
-  EXPECT_TRUE(tables("earlier\nhit\n", "hit\n").has_compared());
+  EXPECT_EQ(standing_of(tables("earlier\nhit\n", "hit\n")), judge::Standing::confirmed);
   trace_.launch.variables["SLURM_ARRAY_TASK_ID"] = "1";
   EXPECT_EQ(tables("hit\nfalse hit\n", "hit\n").summary(),
-            "1 file, the printed output and the exit status; not compared: 1");
+            "1 file, the printed output and the exit status; unverified values in table");
 }
 
 TEST_F(Runs, MaskOnlyTheTimesAtWhichARunTookPlace) {

@@ -143,7 +143,7 @@ const tones = {
   good: 'up ok accepted valid upheld verified verified_in_part confirmed',
   active: 'running committed revealed open pending',
   warning:
-    'waiting held draining suspect kept_off priced_out inconclusive too_late unverified not_compared differs varies',
+    'waiting held draining suspect kept_off priced_out inconclusive too_late unverified not_compared partly differs varies',
   bad: 'failed invalid error no_reply quarantined expelled faulty penalized down replaced wrong',
 };
 

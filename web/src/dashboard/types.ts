@@ -93,6 +93,12 @@ export interface Difference {
   values?: { replica: number; text: string }[];
 }
 
+export interface JudgedLines {
+  name: string;
+  explanation: string;
+  text?: string;
+}
+
 export interface Verdict {
   outcome: string;
   rule: string;
@@ -121,7 +127,8 @@ export interface Verdict {
   native?: {
     files: string[];
     file_count: number;
-    excused?: { name: string; explanation: string; text?: string }[];
+    excused?: JudgedLines[];
+    unverified?: JudgedLines[];
     stdout?: {
       differing_lines: number;
       replicas: number[];
@@ -147,7 +154,7 @@ export interface Check {
   name: string;
   user: string;
   ended_us: number;
-  outcome: 'pending' | 'confirmed' | 'wrong' | 'differs' | 'varies' | 'unchecked';
+  outcome: 'pending' | 'confirmed' | 'partly' | 'wrong' | 'differs' | 'varies' | 'unchecked';
   reason: string;
 }
 

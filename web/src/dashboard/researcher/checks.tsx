@@ -4,7 +4,7 @@ import { type Column, Loaded, NodeLink, Section, State, Table } from '../parts.t
 import { dateTime, words } from '../text.ts';
 import type { Check, CheckReport, CheckTally } from '../types.ts';
 
-const outcomes = ['confirmed', 'wrong', 'differs', 'varies', 'unchecked'] as const;
+const outcomes = ['confirmed', 'partly', 'wrong', 'differs', 'varies', 'unchecked'] as const;
 
 const tallyColumns: Column<CheckTally>[] = [
   ...outcomes.map((outcome): Column<CheckTally> => [

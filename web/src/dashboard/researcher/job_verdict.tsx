@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { count, counted } from '../../format.js';
 import { Facts, Problem, Section, State, Verbatim } from '../parts.tsx';
 import { dateTime, sentence, words } from '../text.ts';
-import type { Difference, Verdict } from '../types.ts';
+import type { Difference, JudgedLines, Verdict } from '../types.ts';
 import { assuranceText, Level } from './assurance.tsx';
 import { hostClassFacts } from './host_classes.ts';
 
@@ -12,19 +12,24 @@ const causes: Record<string, string | undefined> = {
   nondeterministic: 'its results differ from run to run',
 };
 
-/** A script from sbatch is verified by the files that it changes, and not by what it prints. */
+const judgedText = (rows: JudgedLines[]): string =>
+  rows
+    .map(({ name, explanation, text }) => [name, explanation, text].filter(Boolean).join(': '))
+    .join('\n');
+
+/** What was compared of a script from sbatch. */
 function nativeFacts({ native, assurance }: Verdict): [string, string][] {
   if (!native || assurance.level !== 'compared') return [];
-  const { files, stdout, excused = [] } = native;
-  const more =
-    native.file_count > files.length ? ` and ${count(native.file_count - files.length)} more` : '';
-  const facts: [string, string][] = [
-    ['Verified', files.join(', ') + more || 'only the exit status'],
-  ];
-  const excuses = excused.map(({ name, explanation, text }) =>
-    [name, explanation, text].filter(Boolean).join(': '),
-  );
-  if (excuses.length > 0) facts.push(['Excused', excuses.join('\n')]);
+  const { files, stdout, excused = [], unverified = [] } = native;
+  const whole = files.filter((file) => !unverified.some(({ name }) => name === file));
+  const unlisted = unverified.length === 0 ? native.file_count - files.length : 0;
+  const more = unlisted > 0 ? ` and ${count(unlisted)} more` : '';
+  const facts: [string, string][] = [];
+  if (unverified.length > 0) facts.push(['Unverified', judgedText(unverified)]);
+  if (whole.length > 0 || unverified.length === 0) {
+    facts.push(['Verified', whole.join(', ') + more || 'only the exit status']);
+  }
+  if (excused.length > 0) facts.push(['Excused', judgedText(excused)]);
   if (!stdout?.differing_lines) return facts;
   const lines = stdout.lines.flatMap(({ line, texts }) =>
     texts.map((text, index) => `line ${line}, replica ${stdout.replicas[index]}: ${text}`),
