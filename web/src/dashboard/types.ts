@@ -129,6 +129,7 @@ export interface Verdict {
     file_count: number;
     excused?: JudgedLines[];
     unverified?: JudgedLines[];
+    unverified_count?: number;
     stdout?: {
       differing_lines: number;
       replicas: number[];

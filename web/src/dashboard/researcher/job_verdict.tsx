@@ -21,7 +21,9 @@ const judgedText = (rows: JudgedLines[]): string =>
 function nativeFacts({ native, assurance }: Verdict): [string, string][] {
   if (!native || assurance.level !== 'compared') return [];
   const { files, stdout, excused = [], unverified = [] } = native;
-  const whole = files.filter((file) => !unverified.some(({ name }) => name === file));
+  // A list that is cut short does not show which files are whole.
+  const isCut = (native.unverified_count ?? 0) > unverified.length;
+  const whole = files.filter((file) => !isCut && !unverified.some(({ name }) => name === file));
   const unlisted = unverified.length === 0 ? native.file_count - files.length : 0;
   const more = unlisted > 0 ? ` and ${count(unlisted)} more` : '';
   const facts: [string, string][] = [];
