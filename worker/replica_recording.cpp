@@ -50,14 +50,16 @@ std::string finish_recording(const native::View& view, const protocol::NativeTas
                              const std::vector<std::string>& nodes, const std::string& scratch) {
   const native::Stage stage = view.main_stage();
   readings::Record record = recording_of(view, nodes).collect();
-  // Without it, the experiments excuse nothing.
-  [[maybe_unused]] const bool is_stored =
-      task.mode == readings::Mode::record &&
-      base::write_file(stage.readings(view.replica), record.streams);
+  verify::judge::Sources sources;
+  // Only such a replica can become the reference.
+  if (task.mode == readings::Mode::record) {
+    // Without the file, the experiments excuse nothing.
+    static_cast<void>(base::write_file(stage.readings(view.replica), record.streams).has_value());
+    sources = sources_of(stage, view.replica);
+  }
   record.process_ids.insert(
       base::parse_integer(native::owner_of_scratch(scratch).job).value_or(-1));
-  return to_bytes(
-      verify::runs::ReplicaNotes{std::move(record.process_ids), sources_of(stage, view.replica)});
+  return to_bytes(verify::runs::ReplicaNotes{std::move(record.process_ids), std::move(sources)});
 }
 
 }  // namespace nexa::worker
