@@ -193,9 +193,8 @@ std::string disputed_text(const Answered& verdict) {
 std::string native_text(const Answered& native) {
   if (!native.is_object()) return "";
   std::vector<std::string> files = texts_in(native, "files");
-  auto count = static_cast<std::size_t>(number_in(native, "file_count").value_or(0));
-  for (const Answered& row : rows_in(native, "unverified"))
-    count -= std::erase(files, text_in(row, "name"));
+  const auto count = static_cast<std::size_t>(number_in(native, "file_count").value_or(0));
+  for (const Answered& row : rows_in(native, "unverified")) std::erase(files, text_in(row, "name"));
   const bool is_partial = native.contains("unverified");
   // A list that is cut short does not show which files are whole.
   if (number_in(native, "unverified_count") > std::ssize(rows_in(native, "unverified")))

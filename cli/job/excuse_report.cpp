@@ -30,7 +30,7 @@ std::string causes_text(const Answered& details, const char* list, bool has_line
                             (flag_in(row, "remembered") ? ", as an earlier job has shown" : "");
     if (own != heading) text += base::labelled_line(text.empty() ? list : "", own);
     heading = own;
-    // Earlier releases list unverified lines as excused.
+    // Findings that 0.4.0 has stored list unverified lines as excused.
     if (!row.contains("text") || (!has_lines && text_in(row, "cause") != "varies")) continue;
     text += base::labelled_line(
         "", "  " + (row.contains("line") ? "line " + cell(row, "line") + ": " : "") +

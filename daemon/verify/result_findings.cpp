@@ -135,7 +135,7 @@ Json disputed_lines(const Examination& examination, const Examined& examined) {
   return {};
 }
 
-/// Earlier releases stored the differences with each valid replica. This is the one with the most.
+/// Findings that 0.4.0 has stored have differences for each valid replica. These have the most.
 Json most_telling(std::vector<Json> natives) {
   const auto rank = [](const Json& findings) {
     if (findings.contains("excused")) return 2 + findings.value("excused_count", 0);
