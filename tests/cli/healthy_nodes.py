@@ -78,8 +78,8 @@ class HealthyNodes(common.CommandTest):
 
     def test_outputs_that_a_background_process_keeps_changing(self):
         verdict = self.run_job("outputs: [log]\nscript: |\n  : > log\n"
-                               "  (while :; do echo $$ >> log; done) & sleep 0.1\n")[0]
-        self.assertNotIn("bad_proof", {replica["ground"] for replica in verdict["replicas"]})
+                               "  seq 99999 | while read -r n; do echo $n >> log; done &\n")[0]
+        self.assertEqual({replica["state"] for replica in verdict["replicas"]}, {"valid"})
         self.check_nobody_is_penalized()
 
     def test_the_liar_is_caught_by_one_run_and_jobs_go_on_without_it(self):

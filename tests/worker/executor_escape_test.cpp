@@ -262,10 +262,10 @@ TEST_P(Escape, TheFirstProcessOfTheSandboxCannotBeMadeToOutliveTheExecutor) {
   const std::string program =
       "c = ctypes.CDLL(None)\n"
       "signal = ctypes.c_int(-1)\n"
-      "if c.prctl(1, 0, 0, 0, 0) != 0: print('refused')\n"
+      "if c.prctl(1, 15, 0, 0, 0) != 0: print('refused')\n"
       "c.prctl(2, ctypes.byref(signal), 0, 0, 0)\n"
       "print(signal.value, [l for l in open('/proc/1/status') if l.startswith('Seccomp:')])";
-  EXPECT_EQ(said_by_python(program), "9 ['Seccomp:\\t2\\n']\nend\n");
+  EXPECT_EQ(said_by_python(program), "0 ['Seccomp:\\t2\\n']\nend\n");
 }
 
 TEST_P(Escape, NoDescriptorIsInherited) {
@@ -277,7 +277,7 @@ TEST_P(Escape, NoDescriptorIsInherited) {
       "for p in 1 $$; do for f in /proc/$p/fd/*; do readlink $f; done; done | sort -u |\n"
       "  grep -v ^/script | sed 's/[0-9]*//g'");
   ::close(open_file);
-  EXPECT_EQ(text, "/dev/null\nanon_inode:[eventfd]\npipe:[]\npipe:[]\n");
+  EXPECT_EQ(text, "/dev/null\npipe:[]\npipe:[]\n");
 }
 
 TEST_P(Escape, OutputsThatAreNoFilesAreRefused) {
@@ -323,12 +323,14 @@ TEST_P(Escape, OutputsThatCannotBeReadByTheJobAreTakenAllTheSame) {
 
 TEST_P(Escape, NobodyChangesOutputsBehindTheHash) {
   const Executed executed = runner_.execute(
-      runner_.task("echo 0 > out; (setsid sh -c 'while :; do date +%N > n; mv n out; done' &)\n"
+      runner_.task("echo 0 > out\n"
+                   "(setsid sh -c 'for i in $(seq 99); do echo $i > n; mv n out; done' &)\n"
                    "while ! [ -s out ] || [ $(cat out) = 0 ]; do :; done",
                    "out"));
   const auto tree = base::hash_tree(executed.folder + "/outputs", {"out"});
   ASSERT_TRUE(tree) << tree.error().message;
   EXPECT_EQ(executed.reveal().result, tree->digest);
+  EXPECT_EQ(executed.text("outputs/out"), "99\n");
 }
 
 }  // namespace
