@@ -25,7 +25,7 @@ OUTSIDE_PRODUCT = ("tests/", "bench/")
 # These define functions of the same name in several files, such as main, or Slurm's macros.
 CHECKED_ALONE = ("bench/", "tests/fuzz/", "tuner/mpi/", "plugins/slurm/plugins/",
                  "plugins/slurm/scheduling/controller_", "isolation/readings/preload/",
-                 "isolation/sandbox/pipes/")
+                 "isolation/sandbox/pipes/", "isolation/sandbox/init/")
 
 
 def compile_flags() -> dict[str, list[str]]:

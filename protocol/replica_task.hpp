@@ -54,6 +54,7 @@ struct TaskInput {
 struct TaskOutput {
   std::string path;
   bool optional = false;
+  bool compare = true;
   friend bool operator==(const TaskOutput&, const TaskOutput&) = default;
 };
 

@@ -127,6 +127,7 @@ void fields(JsonRecord& json, ReplicaTask& task) {
   json.list("outputs", task.outputs, [](JsonRecord& item, TaskOutput& output) {
     item.field("path", output.path);
     item.field("optional", output.optional);
+    if (item.has("compare", !output.compare)) item.field("compare", output.compare);
   });
   fields(json, task.limits);
   json.field("network", task.network);

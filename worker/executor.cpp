@@ -110,7 +110,8 @@ isolation::JobRun run_of(const protocol::ReplicaTask& task, const ReplicaFolder&
                         .cancel_fd = cancel_fd,
                         .used = {folder.path()},
                         .software = task.software,
-                        .secrets = {task.node_key_file, folder.path()}};
+                        .secrets = {task.node_key_file, folder.path()},
+                        .outputs = declared_outputs(task)};
   // Of two values of one name, the later one holds.
   const auto add = [&run](const auto& more) {
     run.environment.insert(run.environment.end(), more.begin(), more.end());

@@ -10,6 +10,7 @@
 #include "base/tree/tree_copy.hpp"
 #include "formats/job/output_patterns.hpp"
 #include "formats/job/rules.hpp"
+#include "worker/output_paths.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -27,8 +28,7 @@ struct LeftFile {
 /// In the order in which they are worth keeping.
 std::vector<LeftFile> files_left_in(const std::string& work, const protocol::ReplicaTask& task) {
   namespace fs = std::filesystem;
-  std::vector<core::JobOutput> outputs;
-  for (const protocol::TaskOutput& output : task.outputs) outputs.push_back({.path = output.path});
+  const std::vector<core::JobOutput> outputs = declared_outputs(task);
   std::vector<LeftFile> files;
   std::error_code error;
   fs::recursive_directory_iterator at(work, fs::directory_options::skip_permission_denied, error);

@@ -314,12 +314,16 @@ class NativeReplica {
                                : native::copy_entry(path, to + input.name, entry);
       if (!done) return done;
     }
-    if (task_.script.empty()) return {};
-    if (auto done = base::write_file(to + native_library_name, isolation::pipe_library); !done)
-      return done;
-    const auto written = base::write_file(to + native_script_name, task_.script);
-    ::chmod((to + native_script_name).c_str(), S_IRWXU);
-    return written;
+    if (view_.has_snapshot && task_.script.empty()) return {};  // a job of sbatch
+    const std::string helpers = to + native_helpers_name;
+    for (const auto& [path, bytes] :
+         {std::pair(helpers + isolation::init_name, isolation::init_program),
+          {helpers + isolation::pipe_library_name, isolation::pipe_library},
+          {to + native_script_name, task_.script}}) {
+      if (auto done = base::write_file(path, bytes); !done) return done;
+      ::chmod(path.c_str(), S_IRWXU);
+    }
+    return {};
   }
 
   /// Each log goes to nexad, and the end of the errors into the failure.

@@ -32,6 +32,7 @@
 #include "isolation/readings/recording.hpp"
 #include "isolation/sandbox/job_defaults.hpp"
 #include "worker/native_companion.hpp"
+#include "worker/output_paths.hpp"
 #include "worker/task_prolog.hpp"
 
 namespace nexa::worker {
@@ -178,10 +179,11 @@ class NativeScript {
 
   [[noreturn]] void execute(const Variables& variables) const {
     std::vector<std::string> words = run_.task.command;
-    if (words.empty()) {
+    if (words.empty() || !run_.view.has_snapshot) {
       const std::string input = std::string(native::input_path) + '/';
-      words = isolation::script_command(run_.task.script, input + native_script_name,
-                                        input + native_library_name);
+      words =
+          isolation::job_command({run_.task.command, run_.task.script, declared_outputs(run_.task)},
+                                 input + native_script_name, input + native_helpers_name);
     }
     std::vector<char*> arguments;
     for (std::string& word : words) arguments.push_back(word.data());

@@ -10,7 +10,8 @@ namespace nexa::worker {
 
 /// The name of a job file's script among the inputs of its replica.
 inline constexpr const char* native_script_name = ".nexapod-script";
-inline constexpr const char* native_library_name = ".nexapod-pipes.so";
+/// The start of the names of its helpers there.
+inline constexpr const char* native_helpers_name = ".nexapod-";
 
 /// One run of a native replica's script, in a view whose copies are prepared.
 struct NativeRun {

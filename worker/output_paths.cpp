@@ -7,6 +7,14 @@
 
 namespace nexa::worker {
 
+std::vector<core::JobOutput> declared_outputs(const protocol::ReplicaTask& task) {
+  std::vector<core::JobOutput> outputs;
+  outputs.reserve(task.outputs.size());
+  for (const protocol::TaskOutput& output : task.outputs)
+    outputs.push_back({.path = output.path, .compare = output.compare});
+  return outputs;
+}
+
 core::Result<std::vector<std::string>> paths_of_output(const protocol::ReplicaTask& task,
                                                        const protocol::TaskOutput& output,
                                                        const std::string& work) {

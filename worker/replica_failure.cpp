@@ -89,8 +89,8 @@ protocol::ReplicaFailure failure_of_job(const isolation::SandboxedRun& outcome,
       break;
     case isolation::JobEnd::wall_limit:
       failure.how = protocol::FailedHow::wall_limit;
-      failure.message =
-          fmt::format("the job was killed after its time limit of {}", base::to_text(limits.wall));
+      failure.message = with_last_words(
+          "the job was killed after its time limit of " + base::to_text(limits.wall), outcome);
       failure.hint = "raise the time limit, or reduce the job's work";
       break;
     case isolation::JobEnd::memory_limit:

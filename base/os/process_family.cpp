@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/os/posix_file.hpp"
@@ -44,19 +46,25 @@ bool take_number(std::string_view& text, std::uint64_t& number) {
   return true;
 }
 
-void add_children(const std::string& folder, std::vector<pid_t>& family) {
-  const std::string tasks = folder + "/task";
-  const std::unique_ptr<DIR, int (*)(DIR*)> opened(::opendir(tasks.c_str()), ::closedir);
+/// Calls `look` with the path of each entry of a folder of /proc.
+template <class Look>
+void each_entry(const std::string& folder, Look look) {
+  const std::unique_ptr<DIR, int (*)(DIR*)> opened(::opendir(folder.c_str()), ::closedir);
   if (!opened) return;
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody else reads this folder.
   while (const dirent* const entry = ::readdir(opened.get())) {
-    if (entry->d_name[0] == '.') continue;
-    const std::string text = proc_text(tasks + '/' + entry->d_name + "/children");
+    if (entry->d_name[0] != '.') look(folder + '/' + entry->d_name);
+  }
+}
+
+void add_children(const std::string& folder, std::vector<pid_t>& family) {
+  each_entry(folder + "/task", [&](const std::string& thread) {
+    const std::string text = proc_text(thread + "/children");
     std::string_view rest = text;
     for (std::uint64_t child = 0; take_number(rest, child);) {
       family.push_back(static_cast<pid_t>(child));
     }
-  }
+  });
 }
 
 /// From `statm`: pages in memory that belong to no file.
@@ -98,6 +106,13 @@ std::string_view stat_from(std::string_view text, int field) {
   return rest;
 }
 
+/// Zero if there is none.
+std::uint64_t number_at(std::string_view stat, int field) {
+  std::string_view rest = stat_from(stat, field);
+  std::uint64_t number = 0;
+  return take_number(rest, number) ? number : 0;
+}
+
 /// The ticks of a process, and of the children that it has waited for.
 std::uint64_t processor_ticks(const std::string& folder) {
   const std::string text = proc_text(folder + "/stat");
@@ -120,6 +135,14 @@ void each_of_family(pid_t first, Look look) {
     look(folder);
     add_children(folder, family);
   }
+}
+
+template <class Look>
+void each_descendant(Look look) {
+  bool is_first = true;
+  each_of_family(::getpid(), [&](const std::string& folder) {
+    if (!std::exchange(is_first, false)) look(folder);
+  });
 }
 
 }  // namespace
@@ -148,6 +171,45 @@ std::vector<std::string> programs_of_family(pid_t first) {
     if (!gone) programs.push_back(path);
   });
   return programs;
+}
+
+bool has_busy_descendant() {
+  bool is_busy = false;
+  each_descendant([&](const std::string& folder) {
+    each_entry(folder + "/task", [&](const std::string& thread) {
+      constexpr int state_field = 3;
+      const std::string text = proc_text(thread + "/stat");
+      const std::string_view state = stat_from(text, state_field);
+      is_busy = is_busy || state.starts_with(" R") || state.starts_with(" D");
+    });
+  });
+  return is_busy;
+}
+
+std::vector<Descendant> descendants() {
+  std::vector<Descendant> found;
+  each_descendant([&](const std::string& folder) {
+    Descendant process{.name = proc_text(folder + "/comm"), .written_files = {}};
+    if (!process.name.ends_with('\n')) return;
+    process.name.pop_back();
+    constexpr int session_field = 6;
+    constexpr int flags_field = 9;
+    constexpr std::uint64_t forked_without_exec = 0x40;
+    const std::string text = proc_text(folder + "/stat");
+    process.is_detached = number_at(text, session_field) != static_cast<std::uint64_t>(::getsid(0));
+    process.is_fork = (number_at(text, flags_field) & forked_without_exec) != 0;
+    std::vector<pid_t> children;
+    add_children(folder, children);
+    process.has_children = !children.empty();
+    each_entry(folder + "/fd", [&](const std::string& link) {
+      struct stat status {};  // the link's permissions show how the file is open
+      std::error_code gone;
+      if (::lstat(link.c_str(), &status) == 0 && (status.st_mode & S_IWUSR) != 0)
+        process.written_files.push_back(std::filesystem::read_symlink(link, gone));
+    });
+    found.push_back(std::move(process));
+  });
+  return found;
 }
 
 void terminate_descendants(pid_t first) {
@@ -190,9 +252,7 @@ void kill_in_session(pid_t session, std::string_view command) {
     const std::string text = proc_text("/proc/" + std::to_string(process) + "/stat");
     if (text.find('(' + std::string(command) + ')') == std::string::npos) continue;
     constexpr int session_field = 6;
-    std::string_view rest = stat_from(text, session_field);
-    std::uint64_t own = 0;
-    if (!take_number(rest, own) || own != static_cast<std::uint64_t>(session)) continue;
+    if (number_at(text, session_field) != static_cast<std::uint64_t>(session)) continue;
     ::kill(static_cast<pid_t>(process), SIGKILL);
   }
 }

@@ -24,6 +24,20 @@ core::Duration processor_time_of_family(pid_t first);
 /// The paths of the programs that a process and its descendants run.
 std::vector<std::string> programs_of_family(pid_t first);
 
+/// Whether a thread of a descendant of this process computes, or waits for a core or a disk.
+bool has_busy_descendant();
+
+struct Descendant {
+  std::string name;                        ///< as `ps -o comm` has it
+  std::vector<std::string> written_files;  ///< that it has open for writing
+  bool is_detached = false;                ///< it has left this process's session, as a daemon does
+  bool is_fork = false;                    ///< it has run no program of its own, like a subshell
+  bool has_children = false;
+};
+
+/// Those of this process.
+std::vector<Descendant> descendants();
+
 /// Sends SIGTERM to the descendants of a process. One that has children and no handler is spared:
 /// the end of a wrapping shell would end the sandbox before its program has saved anything.
 void terminate_descendants(pid_t first);

@@ -15,7 +15,7 @@ namespace {
 /// Null if it uses nothing that has changed.
 const char* changed_feature_of(const core::JobDescription& job) {
   if (job.container) return "container images";
-  if (!job.script.starts_with("#!") && isolation::has_pipe(job.script)) return "pipes";
+  if (const char* const feature = isolation::watched_feature_of(job.script)) return feature;
   if (std::ranges::any_of(job.outputs, formats::job::is_glob, &core::JobOutput::path))
     return "output patterns";
   return nullptr;

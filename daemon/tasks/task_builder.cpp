@@ -173,7 +173,8 @@ protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
                            .packed = input.packed});
   }
   for (const core::JobOutput& output : job.description.outputs) {
-    task.outputs.push_back({.path = output.path, .optional = output.optional});
+    task.outputs.push_back(
+        {.path = output.path, .optional = output.optional, .compare = output.compare});
   }
   add_sources(events_, job, task);
   if (auto environment = environment_of_run(events_, job)) {

@@ -5,23 +5,36 @@
 #include <utility>
 #include <vector>
 
+#include "core/model/job_description.hpp"
+
 namespace nexa::isolation {
 
 /// The variables that every job starts with, other than PATH. An image and the job override them.
 std::vector<std::pair<std::string, std::string>> default_job_environment();
 
-/// The bytes of the library `pipes/pipe_status.cpp`, and its path in a sandbox. An image is
-/// read-only, so only /dev can take it.
+/// The bytes and the file names of a job's helpers: `init/job_init.cpp` and
+/// `pipes/pipe_status.cpp`.
+extern const std::string_view init_program;
 extern const std::string_view pipe_library;
-inline constexpr const char* pipe_library_path = "/dev/.nexapod-pipes.so";
+inline constexpr const char* init_name = "init";
+inline constexpr const char* pipe_library_name = "pipes.so";
+/// Their directory in a sandbox. An image is read-only, so only /dev can take it.
+inline constexpr const char* helpers_path = "/dev/.nexapod/";
 
-/// Whether it has a single `|` anywhere.
-bool has_pipe(const std::string& script);
+/// "background commands" or "pipes" if `script` has such, on which a job's helpers act, or null.
+/// They may also stand in a comment or a string.
+const char* watched_feature_of(const std::string& script);
 
-/// The command that runs the text `script`, given the paths at which the job has it and the
-/// library.
-std::vector<std::string> script_command(const std::string& script,
-                                        const std::string& path = "/script",
-                                        const std::string& library = pipe_library_path);
+struct JobProgram {
+  const std::vector<std::string>& command;
+  const std::string& script;  ///< if not empty, it runs in place of the command
+  const std::vector<core::JobOutput>& outputs;
+};
+
+/// The command that runs a job from a job file, given the path at which it has its script, and
+/// the start of the paths of its helpers.
+std::vector<std::string> job_command(const JobProgram& program,
+                                     const std::string& script_path = "/script",
+                                     const std::string& helpers = helpers_path);
 
 }  // namespace nexa::isolation

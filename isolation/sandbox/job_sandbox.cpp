@@ -70,7 +70,7 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
     words.insert(words.end(), more.begin(), more.end());
   };
   if (run.network) add({"--share-net"});
-  add({"--clearenv"});
+  add({"--as-pid-1", "--clearenv"});
   set_variable(words, "PATH", job_search_path(stage));
   for (const auto& [name, value] : default_job_environment()) set_variable(words, name, value);
   for (const auto& [name, value] : run.environment) set_variable(words, name, value);
@@ -100,10 +100,6 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
   // What bubblewrap itself makes lies in memory and would otherwise be room without a limit.
   add({"--remount-ro", "/dev", "--remount-ro", "/", "--chdir", "/work"});
   return words;
-}
-
-std::vector<std::string> job_command(const JobRun& run) {
-  return run.script.empty() ? run.command : script_command(run.script);
 }
 
 /// A zero byte within a word would end it, and what is behind would be an option of bubblewrap.
@@ -196,9 +192,6 @@ class JobWatch {
     // wrong before is the node's fault, what goes wrong from then on the job's; nothing that the
     // job does can make one look as the other.
     const std::optional<int> code = sandbox_.exit_code();
-    if (!is_killed_ && !code && errors_.tail().starts_with(failed_execution)) {
-      return not_executable();
-    }
     if (!is_killed_ && !code) {
       return sandbox_.not_started(errors_.tail(), "an input of the job",
                                   "root's jobs run as 'nobody': make the inputs world-readable, or "
@@ -211,7 +204,6 @@ class JobWatch {
   }
 
  private:
-  static constexpr std::string_view failed_execution = "bwrap: execvp ";
   static constexpr std::chrono::seconds longest_setup{60};
   static constexpr std::chrono::seconds longest_death{30};
 
@@ -245,15 +237,6 @@ class JobWatch {
     if (is_killed_) return;
     deadline_ = began_ + run_.limits.wall;
     plan_look(0);
-  }
-
-  /// To the job it is what it would be in a shell: 127 for a command that is not there, 126 for one
-  /// that is no program.
-  SandboxedRun not_executable() {
-    outcome_.end = JobEnd::exited;
-    outcome_.last_words.erase(0, failed_execution.size());
-    outcome_.status = outcome_.last_words.ends_with("No such file or directory") ? 127 : 126;
-    return std::move(outcome_);
   }
 
   /// False where nothing more is to be waited for.
@@ -420,7 +403,7 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
                        .passed = {arguments.get(), filter->get()},
                        .limits = process_limits_of(run.limits),
                        .groups = groups_of_devices(run.devices)};
-  const std::vector<std::string> command = job_command(run);
+  const std::vector<std::string> command = job_command({run.command, run.script, run.outputs});
   launch.arguments.insert(launch.arguments.end(), command.begin(), command.end());
   for (const JobStage::Binding& binding : stage->bindings()) {
     launch.readable.push_back(binding.source);

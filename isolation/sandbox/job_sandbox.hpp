@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "isolation/sandbox/job_stage.hpp"
@@ -42,7 +43,7 @@ inline core::Duration grace_period(core::Duration wall) {
 /// What it sees depends on nothing but this record and the machine.
 struct JobRun {
   std::vector<std::string> command;  ///< a name is looked for in PATH
-  std::string script;                ///< one of the two; see `script_command`
+  std::string script;                ///< one of the two; see `job_command`
   std::vector<std::pair<std::string, std::string>> environment;
   std::vector<StageInput> inputs;
   std::string root;  ///< an image's files in place of this machine's `/usr`, see `OciImage`
@@ -55,6 +56,7 @@ struct JobRun {
   std::vector<std::string> used;              ///< absolute paths that this process goes on to use
   std::vector<SoftwareDirectory> software{};  ///< read-only; each one's `bin` is added to PATH
   std::vector<std::string> secrets{};         ///< paths that no software directory may contain
+  std::vector<core::JobOutput> outputs{};     ///< that must not be cut short at its end
 };
 
 enum class JobEnd : std::uint8_t {

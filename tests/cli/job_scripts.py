@@ -1,5 +1,6 @@
 """With default settings, a failure in a pipe fails a script, and no output is silently lost."""
 
+import gzip
 import json
 
 import common
@@ -39,27 +40,47 @@ class Pipes(ScriptTest):
             with self.subTest(line):
                 self.assertIn("lost: No such file", self.failure(f"{line}\necho 1 > out"))
 
-    def test_a_pipe_fails_the_job_where_bash_drops_its_status(self):
+    def test_a_command_fails_the_job_where_bash_drops_its_status(self):
         for line in ('echo "n=$({})"', "f() {{ local n=$({}); }}; f", "paste <({})",
                      "for n in $({}); do :; done", 'echo "$(echo "$({})")"; exec touch out',
                      "{} & wait", "f() {{ {}; }}; f & wait", "{} & sleep 0.2 | cat & wait",
                      "set -E; trap '/bin/echo no; exit 1' ERR; echo \"$({})\"",
-                     "false & p=$!; {} & wait $p || true; wait"):
-            for pipe in ("cat lost | wc -l", "echo junk | zcat"):
-                with self.subTest(line, pipe=pipe):
-                    script = line.format(pipe) + "\necho 1 > out"
-                    self.assertIn("a pipe has failed in a subshell", self.failure(script))
+                     "false & p=$!; {} & wait $p || true; wait", "({} || exit 1) & wait",
+                     "{} & p=$!; true & wait $p $!", "{{ sleep 0.2; {}; }} &",
+                     "echo | while read -r; do {} & done; wait", 'cat <<< "$({})"',
+                     'f() {{ {}; echo 5; }}; echo "$(f)"', '/bin/echo "$({})" | cat',
+                     "perl -e 'sleep 1; 1 while wait > 0' <({}) | cat"):
+            for command in ("cat lost | wc -l", "zcat /dev/zero"):
+                with self.subTest(line, command=command):
+                    script = f"echo 1 > out\n{line.format(command)}\ntrue"
+                    self.assertRegex(self.failure(script), "line 2: .* has failed with status 1")
         handled = ("n=$({}) || true", 'echo "$({} || true)"', 'if [ "$({})" = 0 ]; then :; fi',
-                   'echo "$(false)"', "{} || true & wait", "yes | head -1 & wait",
+                   "if (( $({}) > 0 )); then :; fi", "{} || true & wait", "yes | head -1 & wait",
                    "sleep 9 | cat & kill -9 %%; wait", "set +e; {} & wait; set -e",
                    "{} & wait $! || true", "sleep 0.2 | {} & wait -n || true",
                    "sleep 9 | grep x & kill $(jobs -p); wait",
+                   "sleep 99 & pkill -P $$ sleep; wait", "head -1 <(yes)",
+                   "p=$(sleep 99 >&- & echo $!); kill -9 $p", "( {} & wait ) || true",
+                   'set +e; (set -e; echo "$({})"); set -e', "cmp <({}) <(yes) || true",
                    'set +o pipefail; echo "$({})"', "{} & wait", "touch out")
         self.decided("\n".join(line.format("cat lost | wc -l") for line in handled), "accepted")
 
+    def test_sigterm_is_a_failure_unless_the_script_sends_it(self):
+        self.assertIn("status 143", self.failure("touch out; sh -c 'kill $$' & wait"))
+        self.decided("touch out; sleep 99 & jobs -p | xargs kill; wait", "accepted")
+
+    def test_the_script_is_not_sourced(self):
+        script = ("for i in $(seq 30); do true & true & wait %1 %2; done\n"
+                  "(return 0 2>&-) || echo ${BASH_ENV-none} > out")
+        self.assertEqual((self.result(script) / "out").read_text(), "none\n")
+        self.write("data/start.sh", "from=$unset_name/start\n")
+        out = self.result("echo $from $BASH_ENV > out", inputs=[str(self.folder / "data/start.sh")],
+                          environment={"BASH_ENV": "/input/start.sh", "POSIXLY_CORRECT": "1"})
+        self.assertEqual((out / "out").read_text(), "/start /input/start.sh\n")
+
     def test_a_trap_interrupts_the_wait_for_a_pipe(self):
         script = ("trap 'echo trapped > out; exit 0' USR1; sleep 999 | cat &\n"
-                  "while sleep 0.2; do kill -USR1 $$; done & wait")
+                  "while sleep 0.2; do kill -USR1 $$ || break; done & wait")
         self.assertEqual((self.result(script) / "out").read_text(), "trapped\n")
 
     def test_a_writer_that_only_got_sigpipe_has_not_failed(self):
@@ -97,12 +118,29 @@ class Pipes(ScriptTest):
 
     def test_an_early_reader_hides_no_failure_of_a_writer_with_little_more_to_say(self):
         for line in ("python3 -c 'import json; json.loads(\"{\")' 2>&1 | head -1",
-                     "seq 9999 > n; cat lost n | head -1",
+                     "seq 999999 > n; cat lost n | head -1",
+                     "for s in $(seq 9); do echo $s; sleep 1; touch $s; done | head -1",
                      "sh -c 'echo 1; sleep 0.3; echo 2; echo 3; exit 3' | head -1"):
             with self.subTest(line):
                 self.failure(f"{line}\necho 1 > out")
-        script = "seq 9999 | tee all | head -1 > out; wc -l < all >> out"
-        self.assertEqual((self.result(script) / "out").read_text().split(), ["1", "9999"])
+
+    def test_an_early_reader_cuts_no_copy_short(self):
+        script = ("exec 3> log; yes | head -1 > out\n"
+                  "seq 999999 | tee all | head -1 >> out; wc -l < all >> out\n"
+                  "seq 999999 | awk '1; NR % 99999 == 1 {print >> \"a\"; close(\"a\")}' | head -0\n"
+                  "wc -l < a >> out; seq 999999 | tee >(wc -l >> out) | head -0")
+        self.assertEqual((self.result(script) / "out").read_text().split(),
+                         ["y", "1", "999999", "11", "999999"])
+
+    def test_echo_expands_no_backslash_of_a_value(self):
+        value = r'@II\tI\\c{"a":"\n"}'
+        script = ('exec > out; echo "$v"; echo $v; echo "\\"$v\\""; echo "$(printf \'%s\\n\' "$v")"'
+                  '; echo "a\\tb"; sh -c \'echo "a\\tb"\'')
+        lines = (self.result(script, environment={"v": value}) / "out").read_text().splitlines()
+        self.assertEqual(lines, [value, value, f'"{value}"', value, lines[-1], lines[-1]])
+        if lines[-1] == "a\tb":
+            for script in ('echo "1\\t$v" > out', "echo '\\begin{table}' > out"):
+                self.assertIn("use printf", self.failure(script, environment={"v": value}))
 
     def test_an_early_reader_skips_no_command_of_a_loop_or_group(self):
         writers = {"for i in $(seq 30); do /bin/echo $i; sleep 0.15; echo >> rows; done": "30",
@@ -140,6 +178,40 @@ class Pipes(ScriptTest):
         self.decided("#!/bin/bash -e\nfalse | cat > out", "accepted")
         out = self.result("printenv LD_PRELOAD > out", environment={"LD_PRELOAD": "libm.so.6"})
         self.assertEqual((out / "out").read_text(), "libm.so.6\n")
+
+
+class BackgroundProcesses(ScriptTest):
+    def test_a_writer_that_outlives_the_script_completes_its_output(self):
+        numbers = "".join(f"{n}\n" for n in range(1, 200001))
+        for start in ("", "#!/bin/bash\n"):
+            with self.subTest(start):
+                out = self.result(f"{start}seq 200000 | tee >(gzip -9 > out) | wc -l") / "out"
+                self.assertEqual(gzip.decompress(out.read_bytes()).decode(), numbers)
+        script = "echo a | while read -r s; do (sleep 1; echo $s > $s.txt) & done; wait; > b.txt"
+        self.assertEqual((self.result(script, outputs=["*.txt"]) / "a.txt").read_text(), "a\n")
+
+    def test_work_is_waited_for_however_long_it_takes(self):
+        script = ("(for i in 1 2 3 4; do sleep 1; echo $i >> out; done\n"
+                  " timeout 7 md5sum /dev/zero || echo done >> out) &")
+        self.assertEqual((self.result(script) / "out").read_text().split(), [*"1234", "done"])
+
+    def test_idle_helpers_are_killed(self):
+        script = ("sleep 99 | cat > other & setsid sh -c 'while date; do sleep 0.5; done' > log &\n"
+                  "while sleep 99; do :; done & kill $!; echo 1 > out")
+        result = self.result(script, outputs=["out", {"path": "log", "compare": False}])
+        self.assertEqual((result / "out").read_text(), "1\n")
+
+    def test_an_idle_process_that_holds_an_output_fails_the_job(self):
+        script = "#!/bin/sh\nmkdir out; (echo 1; sleep 999; echo 2) > out/rows &"
+        self.assertRegex(self.failure(script), "'out/rows' was still being written .*sleep")
+
+    def test_commands_that_have_not_run_fail_the_job(self):
+        for script in ("(sleep 99; echo 2 >> out) &", "sh -c 'sleep 99; echo 2 >> out' &"):
+            with self.subTest(script):
+                self.assertIn("had not finished", self.failure(f"echo 1 > out; {script}"))
+
+    def test_a_failed_script_waits_for_nothing(self):
+        self.assertIn("exited with status 3", self.failure("md5sum /dev/zero > out & exit 3"))
 
 
 class LinksUnderPatterns(ScriptTest):

@@ -28,6 +28,7 @@
 namespace {
 
 using nexa::pipes::replaced;
+using nexa::pipes::WriterFacts;
 
 int new_pipe = -1;             ///< the write end that the next child may make its output
 int own_pipe = -1;             ///< the same in that child
@@ -36,8 +37,7 @@ int next_input = -1;           ///< the same, while the shell keeps it for the c
 ino_t relayed_pipe = 0;        ///< the output that this writer was given
 int commands_since_break = 0;  ///< that a subshell has started with a broken output
 pid_t supervised = 0;
-/// Shared with the parent of `supervised`: that process is no longer a subshell.
-bool* is_program = nullptr;
+WriterFacts* facts = nullptr;  ///< of `supervised`
 
 auto* const real_pipe = replaced<int(int*)>("pipe");
 auto* const real_fork = replaced<pid_t()>("fork");
@@ -75,8 +75,8 @@ void close_all_but_input_and_output() {
 
 /// Returns in the writer. Without a further process, plain `pipefail` applies.
 void become_supervised_writer(bool is_patient) {
-  void* const shared =
-      ::mmap(nullptr, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  void* const shared = ::mmap(nullptr, sizeof(WriterFacts), PROT_READ | PROT_WRITE,
+                              MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   int ends[2];  // NOLINT(modernize-avoid-c-arrays): no C++ runtime
   if (shared == MAP_FAILED || real_pipe(ends) != 0) return;
   sigset_t all;
@@ -90,7 +90,7 @@ void become_supervised_writer(bool is_patient) {
   if (writer > 0) {
     real_dup2(ends[0], STDIN_FILENO);
     close_all_but_input_and_output();
-    nexa::pipes::relay_until_end(writer, all, *static_cast<bool*>(shared), is_patient);
+    nexa::pipes::relay_until_end(writer, all, *static_cast<WriterFacts*>(shared), is_patient);
   }
   if (writer == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the one signal that cannot be passed on
@@ -100,11 +100,29 @@ void become_supervised_writer(bool is_patient) {
     relayed_pipe = pipe_at(STDOUT_FILENO);
     commands_since_break = 0;
     supervised = ::getpid();
-    is_program = static_cast<bool*>(shared);
+    facts = static_cast<WriterFacts*>(shared);
   }
   ::close(ends[0]);
   ::close(ends[1]);
   ::sigaction(SIGCHLD, &on_child, nullptr);
+  ::sigprocmask(SIG_SETMASK, &before, nullptr);  // NOLINT(concurrency-mt-unsafe)
+}
+
+void note_work() {
+  if (::getpid() == supervised) facts->has_worked = true;
+}
+
+/// Returns in a child. The program would inherit the shell's background commands, and one that
+/// waits for any child, as `time` does, would drop their status.
+void leave_children_behind() {
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_BLOCK, &all, &before);  // NOLINT(concurrency-mt-unsafe): one thread
+  if (const pid_t program = real_fork(); program > 0) {
+    close_all_but_input_and_output();
+    nexa::pipes::stand_in_until_end(program, all);
+  }
   ::sigprocmask(SIG_SETMASK, &before, nullptr);  // NOLINT(concurrency-mt-unsafe)
 }
 
@@ -128,6 +146,7 @@ NEXA_REPLACE(int, close, (int descriptor)) {
 }
 
 NEXA_REPLACE(pid_t, fork, ()) {
+  note_work();
   if (relayed_pipe != 0 && is_output_broken()) ++commands_since_break;
   const pid_t child = real_fork();
   if (child < 0) return child;
@@ -152,15 +171,17 @@ NEXA_REPLACE(pid_t, waitpid, (pid_t process, int* status, int options)) {
 NEXA_REPLACE(int, dup2, (int from, int to)) {
   const int status = real_dup2(from, to);
   if (status != STDOUT_FILENO) return status;
+  if (from != own_pipe && from != STDERR_FILENO && pipe_at(from) == 0) note_work();
   if (from == own_pipe) become_supervised_writer(true);
   own_pipe = -1;
   return status;
 }
 
 NEXA_REPLACE(int, execve, (const char* path, char* const* words, char* const* variables)) {
-  nexa::pipes::exit_if_failure_was_dropped();
+  const bool has_children = nexa::pipes::note_exec(words);
   if (relayed_pipe != 0 && ::getpid() != supervised && pipe_at(STDOUT_FILENO) == relayed_pipe)
     become_supervised_writer(hides_sigpipe());
-  if (::getpid() == supervised) *is_program = true;
+  if (::getpid() == supervised) facts->is_program = true;
+  if (has_children) leave_children_behind();
   return real_execve(path, words, variables);
 }
