@@ -48,6 +48,20 @@ bool is_cached_file(const struct stat& status) {
   return S_ISREG(status.st_mode) && (status.st_mode & (S_IWGRP | S_IWOTH)) == 0;
 }
 
+bool is_intact(const std::string& path, const Digest& digest) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) != 0 || !is_cached_file(status)) return false;
+  const Result<Digest> found = sha256_file(path);
+  return found && *found == digest;
+}
+
+/// Where the time cannot be set, the file counts as unused since it came.
+void note_use(const std::string& path) {
+  const std::array<timespec, 2> now{timespec{.tv_sec = 0, .tv_nsec = UTIME_OMIT},
+                                    timespec{.tv_sec = 0, .tv_nsec = UTIME_NOW}};
+  ::utimensat(AT_FDCWD, path.c_str(), now.data(), AT_SYMLINK_NOFOLLOW);
+}
+
 std::string cached_path(const std::string& folder, const Digest& digest) {
   const std::string digits = core::to_hex(digest);
   return folder + "/" + digits.substr(0, digits_of_folder) + "/" + digits.substr(digits_of_folder);
@@ -116,10 +130,7 @@ std::optional<std::string> ContentCache::find(const Digest& digest) const {
   std::string path = cached_path(folder_, digest);
   struct stat status {};
   if (::lstat(path.c_str(), &status) != 0 || !is_cached_file(status)) return std::nullopt;
-  // The time of the last use. Where it cannot be set, the file counts as unused since it came.
-  const std::array<timespec, 2> now{timespec{.tv_sec = 0, .tv_nsec = UTIME_OMIT},
-                                    timespec{.tv_sec = 0, .tv_nsec = UTIME_NOW}};
-  ::utimensat(AT_FDCWD, path.c_str(), now.data(), AT_SYMLINK_NOFOLLOW);
+  note_use(path);
   return path;
 }
 
@@ -227,8 +238,13 @@ Result<Digest> CacheWriter::finish(const std::optional<Digest>& expected) {
   if (::fchmod(file_.get(), 0444) != 0 || ::fsync(file_.get()) != 0) {
     return system_error("write", path_, errno);
   }
-  // A file that is there has the same bytes, unless somebody spoilt it; then this makes it good.
-  if (std::rename(path_.c_str(), path.c_str()) != 0) return system_error("write", path, errno);
+  // A sandbox may be mounting the file that is there, so only a damaged one is replaced.
+  if (::link(path_.c_str(), path.c_str()) == 0 || is_intact(path, digest)) {
+    note_use(path);
+    ::unlink(path_.c_str());
+  } else if (std::rename(path_.c_str(), path.c_str()) != 0) {
+    return system_error("write", path, errno);
+  }
   path_.clear();
   sync_cache_folder(inner);
   return digest;

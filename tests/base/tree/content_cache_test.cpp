@@ -65,6 +65,16 @@ TEST(ContentCache, FindsAFileByItsDigestAndLetsNobodyWriteToIt) {
   EXPECT_TRUE(cache_in(scratch).find(sha256(bytes)));  // a second process sees it
 }
 
+TEST(ContentCache, DoesNotReplaceAnIntactFileThatMayBeInUse) {
+  const Scratch scratch;
+  const ContentCache cache = cache_in(scratch);
+  const std::string path = cache.find(added(cache, scratch, "bytes")).value();
+  fs::create_hard_link(path, scratch.file("in-use"));
+  EXPECT_EQ(added(cache, scratch, "bytes"), sha256("bytes"));
+  EXPECT_TRUE(fs::equivalent(path, scratch.file("in-use")));
+  EXPECT_TRUE(fs::is_empty(cache.folder() + "/partial"));
+}
+
 TEST(ContentCache, TakesAnEmptyFileAndWaitsForNoPipe) {
   const Scratch scratch;
   const ContentCache cache = cache_in(scratch);
