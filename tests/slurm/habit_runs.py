@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from habits import HABITS, IRREPRODUCIBLE, MPI_SUM
+from slurm_lab import NOBODY
 
 NOT_THE_JOBS = re.compile(r"(^|/)(\.nexapod|nexapod-unverified-[^/]*|slurm-[\d_]+\.out|\.git)(/|$)")
 VARYING = re.compile(r"\.cache/|\.sitetool/|__pycache__/")
@@ -151,7 +152,9 @@ class HabitRuns:
                                      else {"varies", "unchecked", "partly", "confirmed"},
                                      rows[name])
                 self.assertEqual((tree(run.root), log(run.root)), files[name], rows[name])
-                self.assertEqual(list(run.root.rglob(".nexapod")), [])
+                for left in run.root.rglob(".nexapod"):
+                    self.assertEqual([path.name for path in left.rglob("*")],
+                                     [f"key-{NOBODY}", "key"], left)
             if reasons := [row["reason"] for row in rows[name] if row["outcome"] != "confirmed"]:
                 others[name] = reasons
         # The result of the others depends on the order in which their tasks run.

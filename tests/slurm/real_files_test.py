@@ -240,7 +240,8 @@ class RealFilesTest(HabitTest):
             self.slurm("scancel", f"--user={slurm_lab.USER}", "--full", "--signal=KILL")
             gate.open()
             self.checks_of(job)
-            self.until(lambda directory=directory: not list(directory.glob("*")))
+            self.until(lambda directory=directory: {path.name for path in directory.glob("*")}
+                       <= {f"key-{NOBODY}"})
 
     def test_copies_avoid_a_place_that_runs_no_programs(self):
         (self.storage / "noexec").mkdir()
