@@ -159,13 +159,24 @@ Result<std::string> ask_as(const isolation::native::JobUser& user,
   return core::make_error(static_cast<core::ErrorCode>(text[0]), text.substr(1));
 }
 
-Variables read_variables(const std::string& file) {
+std::string to_records(const Variables& variables) {
+  std::string records;
+  for (const auto& [name, value] : variables)
+    records.append(name).append("=").append(value).push_back('\0');
+  return records;
+}
+
+Variables variables_in(const std::vector<std::string>& records) {
   Variables variables;
-  for (const std::string& record : isolation::native::read_records(file)) {
+  for (const std::string& record : records) {
     const std::size_t equals = record.find('=');
-    variables[record.substr(0, equals)] = record.substr(equals + 1);
+    if (!record.empty()) variables[record.substr(0, equals)] = record.substr(equals + 1);
   }
   return variables;
+}
+
+Variables read_variables(const std::string& file) {
+  return variables_in(isolation::native::read_records(file));
 }
 
 Variables script_environment(Variables exported, const ReplicaJob& job,

@@ -42,6 +42,10 @@ core::Result<void> run_as(const isolation::native::JobUser& user,
 core::Result<std::string> ask_as(const isolation::native::JobUser& user,
                                  const std::function<core::Result<std::string>()>& work);
 
+/// `NAME=value`, each followed by NUL.
+std::string to_records(const Variables& variables);
+Variables variables_in(const std::vector<std::string>& records);
+
 /// Reads `Stage::environment`.
 Variables read_variables(const std::string& file);
 

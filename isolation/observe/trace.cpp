@@ -16,15 +16,10 @@ NEXA_STORED(isolation::observe::RunNotes, mode, ids, readings, result, next, obs
 NEXA_STORED(isolation::observe::Launch, user, directory, script, arguments, variables, input,
             output, errors, rules, writable, network);
 NEXA_STORED_BY_HAND(isolation::observe::JobTrace) {
-  NEXA_STORE_ALL_BUT((unobserved, notes, survey), launch, script, inputs, started_ns, ended_ns,
-                     listed, before, after, overwritten, created, written_directories, read_first,
-                     contended, result, log_offset, errors_offset, shares_log, is_parallel,
-                     programs, doubt);
-  // A node of release 0.3 refuses a trace with this field, which it would take for complete.
-  if (serializer.is_reading() || !stored.unobserved.empty())
-    serializer.field("unobserved", stored.unobserved);
-  if (serializer.is_reading() || !stored.notes.readings.empty())
-    serializer.field("notes", stored.notes);
+  NEXA_STORE_ALL_BUT((survey, key), launch, script, inputs, started_ns, ended_ns, listed, before,
+                     after, overwritten, created, written_directories, read_first, contended,
+                     result, log_offset, errors_offset, shares_log, is_parallel, programs, doubt,
+                     unobserved, notes, key_file, sealed_variables);
 }
 
 }  // namespace nexa::core

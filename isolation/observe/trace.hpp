@@ -7,13 +7,14 @@
 #include <vector>
 
 #include <string_view>
+#include "core/bytes/digest.hpp"
 #include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "isolation/native/file_list.hpp"
 #include "isolation/native/view.hpp"
 #include "isolation/readings/record_format.hpp"
 
-// The record of an observed job. It holds paths, variables and output, so only its user and the
+// The record of an observed job. It holds paths and output, so only its user and the
 // administrators may see it.
 
 namespace nexa::isolation::observe {
@@ -108,6 +109,10 @@ struct JobTrace {
   std::set<std::string> unobserved;
   RunNotes notes;  ///< under `--nexa-check=replay`
   Survey survey;   ///< see `read_survey`
+  /// Only the user can read it. Its key encrypts the variables, and the readings of all runs.
+  std::string key_file;
+  std::string sealed_variables;  ///< in place of `launch.variables`, while the trace is stored
+  core::Digest key;              ///< not stored
 
   [[nodiscard]] bool is_observed(const std::string& path) const;
   /// For an entry of `after`: whether it is a file that the job may have written unobserved.

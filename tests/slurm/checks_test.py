@@ -168,6 +168,24 @@ class ChecksTest(CheckTest):
         self.assertEqual((self.home / "r").read_text(), "done\n")
         self.assert_outcome(signalled, "unchecked", "signal")
 
+    def test_nexad_stores_neither_variables_nor_random_bytes(self):
+        secret = "made-up-" + os.urandom(8).hex()
+        script = ("echo $TOKEN | sha256sum > r; test -n \"$TOKEN\"\n"
+                  "python3 -c 'import os; print(os.urandom(16).hex())' > drawn")
+        job = self.checked(script, f"--export=ALL,TOKEN={secret}", "--nexa-check=replay", "-wn1")
+        self.assert_outcome(job, "confirmed", "2 files")
+        self.lab.succeeds("backup", self.folder / "backup")
+        stored = [path.read_bytes() for top in (self.state, self.folder / "backup")
+                  for path in top.rglob("*") if path.is_file()]
+        self.assertTrue(any(b"sha256sum > r" in one for one in stored))
+        for hidden in (secret.encode(), bytes.fromhex((self.home / "drawn").read_text())):
+            self.assertFalse(any(hidden in one for one in stored))
+        key = self.home / f".nexapod/key-{NOBODY}/key"
+        self.assertEqual((key.stat().st_uid, key.stat().st_mode & 0o777), (NOBODY, 0o600))
+        key.unlink()
+        shown = self.lab.nexa("check", job, "--repeat-on", "n3", "--wait", user=NOBODY, seconds=120)
+        self.assertRegex(shown.stdout, r"(?s)unchecked.*key-\d+/key")
+
     def test_a_job_does_not_depend_on_nexad_or_the_spool(self):
         self.kill_daemon()
         try:

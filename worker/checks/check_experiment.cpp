@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "worker/checks/user_key.hpp"
 #include "worker/replica_recording.hpp"
 
 namespace nexa::worker::checks {
@@ -48,7 +49,8 @@ core::Result<void> prepare_experiment(const CheckInputs& inputs,
   const std::string replayed = mode > readings::Mode::replay
                                    ? earlier_notes(inputs).front().readings
                                    : inputs.trace.notes.readings;
-  return recording_of(view, nodes).prepare(mode, inputs.read(replayed));
+  return recording_of(view, nodes)
+      .prepare(mode, unsealed_readings(inputs.trace, inputs.read(replayed)));
 }
 
 observe::RunNotes finish_experiment(const CheckInputs& inputs, const isolation::native::View& view,

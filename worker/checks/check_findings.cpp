@@ -23,6 +23,7 @@
 #include "worker/checks/check_experiment.hpp"
 #include "worker/checks/check_stage.hpp"
 #include "worker/checks/replica_report.hpp"
+#include "worker/checks/user_key.hpp"
 
 namespace nexa::worker::checks {
 namespace {
@@ -136,7 +137,8 @@ class ReplicaJudge {
       report.claims = claims_of(inputs_.trace, runs_[judge::subject], seen, rule_of);
     } else if (report.finding.obstacle == Obstacle::none) {
       keep_for_experiments();
-      if (runs_.size() == 2) found.notes.readings = keep(own.readings);
+      if (runs_.size() == 2)
+        found.notes.readings = keep(sealed_readings(inputs_.trace, own.readings));
     }
     found.notes.result = report.result = keep(to_bytes(runs_.back().result));
     report.notes = keep(to_bytes(found.notes));

@@ -40,6 +40,7 @@
 #include "worker/checks/check_stage.hpp"
 #include "worker/checks/check_store.hpp"
 #include "worker/checks/job_facts.hpp"
+#include "worker/checks/user_key.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/node_replica.hpp"
 
@@ -298,6 +299,10 @@ core::Result<bool> fill_parcel(const Node& node, const core::ReplicaAttempt& key
                             largest_trace)
           : job.error();
   auto trace = bytes ? observe::parse_trace(*bytes) : bytes.error();
+  // A notice needs no variables.
+  if (const auto unsealed = trace ? unseal_variables(*trace) : core::Result<void>();
+      !unsealed && key.replica.value != protocol::notice_replica)
+    trace = unsealed.error();
   nlohmann::ordered_json header =
       trace ? nullptr
             : header_of(Obstacle::not_kept,

@@ -28,6 +28,7 @@
 #include "isolation/observe/survey.hpp"
 #include "isolation/readings/recording.hpp"
 #include "worker/native_queries.hpp"
+#include "worker/native_user.hpp"
 
 namespace nexa::worker::checks {
 namespace {
@@ -62,10 +63,7 @@ std::string environment_records(const isolation::observe::Launch& launch) {
   if (!launch.input.empty()) variables[isolation::native::stdin_variable] = launch.input;
   variables["LD_PRELOAD"] = isolation::readings::with_library(
       variables["LD_PRELOAD"], isolation::readings::directory_beside(script_in_view()));
-  std::string records;
-  for (const auto& [name, value] : variables)
-    records.append(name).append("=").append(value).push_back('\0');
-  return records;
+  return to_records(variables);
 }
 
 bool has_word(const std::string& text, const std::string& word) {

@@ -6,6 +6,7 @@
 #include "formats/job/sbatch_outputs.hpp"
 #include "isolation/native/acting_as.hpp"
 #include "isolation/observe/access.hpp"
+#include "worker/checks/user_key.hpp"
 
 namespace nexa::worker::checks {
 
@@ -42,9 +43,10 @@ void JobRecording::store(isolation::observe::JobTrace& trace,
     record = recording_.collect();
   // The library stays out of a real job's containers.
   if (record.process_ids.empty() || trace.ran_container()) return;
-  trace.notes = {.mode = isolation::readings::Mode::record_job,
-                 .ids = std::move(record.process_ids),
-                 .readings = blobs.add_text(record.streams).value_or(std::string())};
+  trace.notes = {
+      .mode = isolation::readings::Mode::record_job,
+      .ids = std::move(record.process_ids),
+      .readings = blobs.add_text(sealed_readings(trace, record.streams)).value_or(std::string())};
 }
 
 }  // namespace nexa::worker::checks

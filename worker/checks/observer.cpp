@@ -29,6 +29,7 @@
 #include "worker/checks/job_facts.hpp"
 #include "worker/checks/job_recording.hpp"
 #include "worker/checks/step_reports.hpp"
+#include "worker/checks/user_key.hpp"
 
 namespace nexa::worker::checks {
 namespace {
@@ -273,7 +274,9 @@ class JobObserver {
       end.emplace(trace_, accesses(), blobs, node_.link.caches);
       end->record_result(surveyor_, steady_clock::now() + std::max(hold, seconds(2)));
     }
-    if (recording_ && end) recording_->store(trace_, blobs);
+    if (const auto key = end ? provide_user_key(trace_) : core::Result<void>(); !key)
+      give_up(Obstacle::not_observed, "no key protects its environment: " + key.error().message);
+    if (recording_ && job_.obstacle == Obstacle::none) recording_->store(trace_, blobs);
     recording_.reset();
     // Otherwise the job waits for the record and one attempt to upload it, within `hold`.
     if (!observe::ends_with_job()) exit.answer();
@@ -338,6 +341,7 @@ class JobObserver {
     trace_.result.end_s = trace_.ended_ns / 1'000'000'000;
     trace_.result.hosts = job_.nodes;
     for (const std::string& name : names_of_host()) trace_.result.hosts.push_back(name);
+    seal_variables(trace_);
     auto stored = observe::BlobDirectory(parcel_->blobs()).add_text(to_bytes(trace_));
     if (!stored || trace_.script.empty())
       return give_up(Obstacle::not_observed, "the spool of node " + node_.name + " is full");

@@ -84,12 +84,6 @@ TEST_F(FilesOfAJob, AreKnownFromAStoredSurvey) {
   EXPECT_EQ(FilePast(read).of(write("new/below")), Past::created);
 }
 
-TEST(CompleteTrace, HasNoFieldThatOlderNodesRefuse) {
-  const std::string bytes = to_bytes(JobTrace());
-  EXPECT_EQ(bytes.find("unobserved"), std::string::npos);
-  EXPECT_EQ(bytes.find("survey"), std::string::npos);
-}
-
 TEST(StoredTrace, KeepsItsUnobservedMountsAndItsSurvey) {
   const std::string fixture = test_paths::source_dir() + "/tests/data/released/unobserved-job";
   const JobTrace trace = parse_trace(base::read_file(fixture + ".trace", 10'000).value()).value();
