@@ -126,22 +126,23 @@ class ViewBuilder {
     return {};
   }
 
-  /// Whether the user can replace the entries of a directory.
+  /// Whether a copy may cover a directory. It must not mislead a setuid program, so the user must
+  /// be able to replace the entries anyway. A check may also cover scratch space that all users
+  /// share, which is as private in a view as /tmp. The system keeps its own such directories
+  /// elsewhere.
   [[nodiscard]] bool is_controlled(const Handle& directory) const {
-    if (!S_ISDIR(directory.status.st_mode)) return false;
+    const mode_t mode = directory.status.st_mode;
+    if (!S_ISDIR(mode)) return false;
     if (directory.status.st_uid == user_.uid) return true;
-    return (directory.status.st_mode & S_ISVTX) == 0 && directory.is_writable();
+    const std::string path = link_target(directory.path());
+    const bool is_scratch = (mode & S_IWOTH) != 0 && !is_within(path, "/var") &&
+                            !is_within(path, "/run") && !is_within(path, "/dev");
+    return ((mode & S_ISVTX) == 0 || (is_scratch && view_.is_check())) && directory.is_writable();
   }
 
   /// Leaves out the files that an earlier step of the replica has changed.
   [[nodiscard]] std::vector<std::string> mounts_of(const Stage& stage) const {
     std::vector<std::string> mounts;
-    if (entry_at(stage.mounts(view_.replica)).kind == FileKind::deleted) {
-      // The replica's first node runs release 0.2.0.
-      for (const std::string& name : read_records(stage.shared())) {
-        mounts.insert(mounts.end(), {name, name});
-      }
-    }
     const std::vector<std::string> all = read_records(stage.mounts(view_.replica));
     for (std::size_t i = 0; i + 1 < all.size(); i += 2) {
       if (!is_placeholder(entry_at(stage.work(view_.replica) + '/' + all[i]))) continue;

@@ -59,7 +59,11 @@ class PastView {
         scratch_(native::read_records(view_.main_stage().job_scratch(view_.replica))) {}
 
   Result<native::View> build(const std::vector<std::string>& further) {
-    if (native::can_stage_in(trace_.launch.directory)) copied_.insert(trace_.launch.directory);
+    // The copies lie in the store, so the job may also work in a directory that all users share.
+    const std::string& own = trace_.launch.directory;
+    if (native::can_stage_in(own) ||
+        (trace_.listed.contains(own) && ::access(own.c_str(), W_OK) == 0))
+      copied_.insert(own);
     std::set<std::string> changed = changed_paths();
     changed.insert(further.begin(), further.end());
     for (const std::string& path : changed) {

@@ -261,6 +261,18 @@ class RealFilesTest(HabitTest):
         gate.open()
         self.assert_outcome(job, "confirmed")
 
+    def test_a_job_is_checked_in_a_directory_that_all_users_share(self):
+        common = self.storage / "scratch"
+        common.mkdir()
+        common.chmod(0o1777)
+        (common / "private").write_text("another user's")
+        (common / "private").chmod(0o600)
+        job = self.checked("ls private > r", f"--chdir={common}")
+        self.assert_outcome(job, "confirmed", "1 file")
+        self.assertEqual(sorted(path.name for path in common.glob("[!.]*")),
+                         ["private", "r", f"slurm-{job}.out"])
+        self.assertEqual(list(common.glob(".nexapod/check-*")), [])
+
     def test_the_doctor_says_what_checks_can_do(self):
         (self.storage / "plain").mkdir()
         mount(self.addCleanup, "-t", "ramfs", "none", self.storage / "plain")
