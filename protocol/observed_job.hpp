@@ -10,6 +10,21 @@
 
 namespace nexa::protocol {
 
+/// A version of a file, without its path; see `mark_of`.
+struct FileMark {
+  std::uint64_t name = 0;  ///< hash of its path and size
+  std::int64_t modified_ns = 0;
+  std::uint64_t content = 0;  ///< the start of its digest; zero: it was not hashed
+};
+
+/// What a job has read and written, apart from the system's files and caches.
+struct UsedFiles {
+  std::vector<FileMark> read{};
+  std::vector<FileMark> written{};
+};
+/// In each list. The newest files come first.
+inline constexpr std::size_t most_file_marks = 10'000;
+
 /// What a node tells nexad about an ordinary Slurm job that has ended. The event log stores it, so
 /// it holds no paths or output but for `reason`. Digests name files that come with it.
 struct ObservedJob {
@@ -37,6 +52,7 @@ struct ObservedJob {
   std::string reason;  ///< of the obstacle
   std::string trace;   ///< digest of its `JobTrace`
   std::uint32_t exit_status = 0;
+  UsedFiles files{};  ///< where its node has observed them
 
   [[nodiscard]] bool is_drawn() const { return share_ppm == 0; }
   /// As squeue shows it: `12` or `12_3`.
@@ -55,7 +71,8 @@ struct CheckReport {
   core::Duration ran{};
   /// Hashes of versions of files that it has reproduced, and that only one job can have written.
   std::vector<std::string> claims{};
-  std::string notes{};  ///< digest of its `RunNotes`; empty from a node of release 0.3
+  std::string notes{};  ///< digest of its `RunNotes`
+  UsedFiles files{};    ///< of the first replica: those of the job that its node could not observe
 };
 inline constexpr std::size_t most_claims = 16;
 inline constexpr std::size_t claim_digits = 15;

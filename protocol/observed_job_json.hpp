@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "base/text/json_record.hpp"
 #include "core/bytes/hex.hpp"
@@ -18,6 +19,21 @@ inline void short_text(base::JsonRecord& json, const char* name, std::string& te
   if (!json.has(name, !text.empty())) return;
   json.field(name, text);
   json.require(text.size() <= longest_check_text, name, "a text of at most 8 KiB");
+}
+
+inline void file_marks(base::JsonRecord& json, const char* name, std::vector<FileMark>& marks) {
+  if (!json.has(name, !marks.empty())) return;
+  json.list(name, marks, [](base::JsonRecord& item, FileMark& mark) {
+    item.field("name", mark.name);
+    item.field("modified_ns", mark.modified_ns);
+    if (item.has("content", mark.content != 0)) item.field("content", mark.content);
+  });
+  json.require(marks.size() <= most_file_marks, name, "at most 10,000 files");
+}
+
+inline void check_fields(base::JsonRecord& json, UsedFiles& files) {
+  file_marks(json, "read", files.read);
+  file_marks(json, "written", files.written);
 }
 
 inline void check_fields(base::JsonRecord& json, ObservedJob& job) {
@@ -51,6 +67,7 @@ inline void check_fields(base::JsonRecord& json, ObservedJob& job) {
   short_text(json, "reason", job.reason);
   short_text(json, "trace", job.trace);
   if (json.has("exit_status", job.exit_status != 0)) json.field("exit_status", job.exit_status);
+  check_fields(json, job.files);
 }
 
 inline void check_fields(base::JsonRecord& json, CheckReport& report) {
@@ -73,6 +90,7 @@ inline void check_fields(base::JsonRecord& json, CheckReport& report) {
   short_text(json, "reason", report.reason);
   short_text(json, "result", report.result);
   short_text(json, "notes", report.notes);
+  check_fields(json, report.files);
   if (json.has("claims", !report.claims.empty())) json.field("claims", report.claims);
   json.require(report.claims.size() <= most_claims, "claims", "at most 16 hashes");
   for (const std::string& claim : report.claims)

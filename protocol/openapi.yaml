@@ -999,6 +999,52 @@ paths:
                 required: [checks]
                 properties: {checks: {type: array, items: {type: integer}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/check-files:
+    post:
+      operationId: check.files
+      summary: The checked jobs that have written these files
+      security: [{token: [read]}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [files]
+              properties:
+                files:
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required: [path, bytes, modified_ns]
+                    properties:
+                      path: {type: string, description: "Absolute, and without links"}
+                      bytes: {type: integer}
+                      modified_ns: {type: integer}
+      responses:
+        "200":
+          description: Those that a checked job of the caller has written
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [files]
+                properties:
+                  files:
+                    type: array
+                    items:
+                      type: object
+                      required: [path, job, outcome, reason, ended_us]
+                      properties:
+                        path: {type: string}
+                        job: {type: string}
+                        outcome: {$ref: "#/components/schemas/CheckOutcome"}
+                        reason: {type: string}
+                        ended_us: {type: integer}
+                        if_sha256_starts:
+                          type: string
+                          description: The file has a later time, and is the job's only if its digest starts so
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/check-report:
     get:
       operationId: check.report
@@ -2719,6 +2765,7 @@ components:
          differing_count: {type: integer}, masked_count: {type: integer},
          not_compared_count: {type: integer}, diagnosis: {$ref: "#/components/schemas/Diagnosis"},
          kept: {type: string}, damage: {type: string}}
+    CheckOutcome: {enum: [pending, confirmed, partly, wrong, differs, derived, varies, unchecked]}
     Checks:
       type: object
       required: [checks]
@@ -2732,7 +2779,8 @@ components:
                replicas]
             properties:
               job: {type: string}
-              outcome: {enum: [pending, confirmed, partly, wrong, differs, varies, unchecked]}
+              outcome: {$ref: "#/components/schemas/CheckOutcome"}
+              derived_from: {type: string, description: The outvoted job on whose file it depends}
               reason: {type: string}
               obstacle: {type: string, description: Why it is unchecked}
               check: {type: integer}

@@ -151,7 +151,10 @@ Result<std::string> ask_as(const isolation::native::JobUser& user,
   });
   if (!child) return child.error();
   const bool has_succeeded = child->wait() == 0;
-  std::string text(std::size_t{1} << 17, '\0');
+  constexpr off_t most_bytes = off_t{4} << 20;
+  std::string text(static_cast<std::size_t>(
+                       std::clamp<off_t>(::lseek(report.get(), 0, SEEK_END), 0, most_bytes)),
+                   '\0');
   const ssize_t size = ::pread(report.get(), text.data(), text.size(), 0);
   text.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
   if (has_succeeded) return text;

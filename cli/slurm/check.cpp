@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <sstream>
@@ -23,6 +24,7 @@
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/wait_notices.hpp"
+#include "cli/slurm/check_directory.hpp"
 #include "cli/slurm/check_text.hpp"
 #include "cli/slurm/slurm_submission.hpp"
 #include "formats/results/output_guard.hpp"
@@ -258,15 +260,42 @@ int exit_code_of_checks(const Answered& rows, const Answered& new_repeats, bool 
   return code;
 }
 
+int show_directory(const CheckArguments& given, const GlobalOptions& options) {
+  if (given.jobs.size() != 1 || given.wait || !given.attestation.empty() ||
+      !given.repeat_on.empty()) {
+    return report_error(
+        core::make_error(core::ErrorCode::invalid_argument,
+                         "a directory cannot be combined with jobs, or with the options for jobs"),
+        options);
+  }
+  auto link = connect_daemon(given.daemon, options);
+  if (!link) return report_call_error(link.error(), options);
+  const auto answer = checked_files_in(link->client, given.jobs.front());
+  if (!answer) return report_call_error(answer.error(), options);
+  const int code = print_answer(
+      {.call = "check.files",
+       .schema = "nexa.checked_files/1",
+       .needs = {"files"},
+       .text = [&](const Answered& files) { return checked_files_text(files, options); }},
+      *answer, options);
+  const Answered files = rows_in(*answer, "files");
+  return code != exit_done ? code
+         : files.empty()   ? exit_failed
+                           : exit_code_of_checks(files, Answered::array(), false);
+}
+
 int show_checks(const CheckArguments& given, const GlobalOptions& options) {
   for (const std::string& job : given.jobs) {
     if (job.find_first_not_of("0123456789_") == std::string::npos) continue;
+    if (std::error_code ignored; std::filesystem::is_directory(job, ignored))
+      return show_directory(given, options);
     const bool is_file = job.ends_with(".yaml") || job.ends_with(".yml") || job.ends_with(".json");
-    return report_error(core::make_error(core::ErrorCode::invalid_argument,
-                                         '\'' + shown(job) + "' is not a Slurm job ID",
-                                         is_file ? "did you mean 'nexa submit --dry-run'?"
-                                                 : "specify one such as 1234 or 1234_7"),
-                        options);
+    return report_error(
+        core::make_error(core::ErrorCode::invalid_argument,
+                         '\'' + shown(job) + "' is not a Slurm job ID or a directory",
+                         is_file ? "did you mean 'nexa submit --dry-run'?"
+                                 : "specify one such as 1234 or 1234_7"),
+        options);
   }
   const auto safe =
       formats::check_replaceable({{given.attestation, formats::OutputKind::attestations}});
@@ -309,16 +338,18 @@ void add_check_command(CLI::App& root, CommandContext& context) {
   CLI::App* command = add_command(
       root, "check", "Show whether a Slurm job's result was confirmed",
       "For jobs of 'sbatch --nexa-check', and those that the site has sampled. The outcome is\n"
-      "confirmed, partly, wrong, differs, varies, unchecked or pending. The exit code is 0 if "
-      "every\n"
-      "job and task is confirmed, 6 if some are only partly confirmed, and otherwise 1. Without a\n"
-      "job, it lists your latest checks.\n\n"
+      "confirmed, partly, wrong, differs, derived, varies, unchecked or pending. The exit code is\n"
+      "0 if every job and task is confirmed, 6 if some are only partly confirmed, and otherwise "
+      "1.\n"
+      "For a directory, it lists the files that checked jobs have written there. Without an\n"
+      "argument, it lists your latest checks.\n\n"
       "Examples:\n"
       "  nexa check 1234 --wait\n"
-      "  nexa check 1234 --repeat-on n03,n17 --wait");
+      "  nexa check results/");
   const auto given = std::make_shared<CheckArguments>();
   CLI::Option* jobs =
-      command->add_option("job", given->jobs, "Slurm's IDs of jobs, arrays or tasks")
+      command
+          ->add_option("job", given->jobs, "Slurm's IDs of jobs, arrays or tasks, or a directory")
           ->type_name("SLURM_JOB");
   command->add_flag("--wait", given->wait, "Wait until none is pending")->needs(jobs);
   command->add_option("--attestation", given->attestation, "Write the signed statements to a file")

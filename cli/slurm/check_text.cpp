@@ -46,7 +46,7 @@ std::string details_text(const Answered& check) {
     text.erase(begin, text.find('\n', at) + 1 - begin);
   }
   text = disputed + text + unverified_values_text(details);
-  // A node of release 0.3 lists only files.
+  // What release 0.3 has stored lists only files.
   text += details.contains("excused") ? excused_text(details)
                                       : listed_files("masked", details, "masked");
   if (details.contains("damage")) text += "  " + cell(details, "damage") + '\n';
@@ -55,6 +55,8 @@ std::string details_text(const Answered& check) {
     text += base::labelled_line("kept", "the replicas' files are in " + cell(details, "kept"));
   if (outcome == "wrong")
     text += base::labelled_line("hint", "run the job again with --exclude=" + cell(check, "nodes"));
+  if (outcome == "wrong" || outcome == "derived")
+    text += base::labelled_line("hint", "'nexa check DIRECTORY' lists the files that are affected");
   if (outcome == "differs") {
     text += base::labelled_line("hint",
                                 "the cause is a fault that does not recur, or something that the "

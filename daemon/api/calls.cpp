@@ -74,6 +74,7 @@ constexpr auto all_calls = std::to_array<NamedCall>({
     {"job.escrow", call_job_escrow, Access::read},
     {"job.stream", call_job_stream, Access::read},
     {"check.list", call_check_list, Access::read},
+    {"check.files", call_check_files, Access::read},
     {"check.attestation", call_check_attestation, Access::read},
     {"check.repeat", call_check_repeat, Access::submit},
     {"check.report", call_check_report, Access::read},

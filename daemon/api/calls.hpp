@@ -55,6 +55,7 @@ void call_job_escrow(Call&& call);
 void call_job_stream(Call&& call);
 void call_check_list(Call&& call);
 void call_check_attestation(Call&& call);
+void call_check_files(Call&& call);
 void call_check_repeat(Call&& call);
 void call_check_report(Call&& call);
 void call_node_list(Call&& call);

@@ -1,17 +1,18 @@
 // Checks of ordinary Slurm jobs.
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
 #include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "base/text/values.hpp"
 #include "daemon/api/calls.hpp"
-#include "daemon/api/named_checks.hpp"
+#include "daemon/api/check_rows.hpp"
 #include "daemon/verify/check_evidence.hpp"
 #include "daemon/verify/node_assessment.hpp"
+#include "protocol/file_mark.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -19,102 +20,19 @@ namespace {
 using validator::checks::Obstacle;
 using validator::checks::Outcome;
 
-/// The run that says most about the job's result.
-const CheckRecord& decisive_run(const CheckedTask& task) {
-  const CheckedRuns& runs = task.runs;
-  // A repeat on other nodes is one more check. It can refute a confirmation, or make up for none.
-  const auto weight = [](const CheckRecord& check) {
-    constexpr std::array rising{Outcome::unchecked, Outcome::partly,  Outcome::confirmed,
-                                Outcome::varies,    Outcome::differs, Outcome::wrong};
-    return std::ranges::find(rising, check.outcome) - rising.begin();
-  };
-  const CheckRecord* strongest = &runs.back();
-  for (const CheckRecord& repeat : task.repeats) {
-    if (repeat.is_independent_repeat() && !repeat.is_open() && weight(repeat) > weight(*strongest))
-      strongest = &repeat;
-  }
-  if (strongest->repeat && runs.size() == 1) return *strongest;
-  for (const Outcome outcome : {Outcome::wrong, Outcome::differs, Outcome::pending, Outcome::varies,
-                                Outcome::unchecked, Outcome::partly}) {
-    const auto found = std::find_if(runs.rbegin(), runs.rend(),
-                                    [&](const CheckRecord& run) { return run.outcome == outcome; });
-    if (found != runs.rend()) return *found;
-  }
-  return runs.back();
-}
+struct AskedFile {
+  std::string path;
+  std::uint64_t bytes = 0;
+  std::int64_t modified_ns = 0;
+};
 
-bool has_all_runs(const CheckedRuns& runs) {
-  return runs.size() > runs.back().job.restart;
-}
-
-nlohmann::ordered_json check_row(const Call& call, const CheckRecord& check) {
-  const Cluster& cluster = call.events.cluster();
-  const protocol::ObservedJob& job = check.job;
-  std::string reason = check.reason;
-  if (check.outcome == Outcome::pending) {
-    reason = check.wanted ? call.backends.slurm()->checks().pending_reason(check)
-                          : "it waits for the sample to be drawn";
+/// With its repeats and its other runs, unless Slurm has given the ID to a later job.
+CheckedTask task_with(const Call& call, const CheckRecord& run) {
+  for (CheckedTask& task :
+       named_checks(call, std::to_string(run.job.slurm_job)).value_or(std::vector<CheckedTask>())) {
+    if (std::ranges::contains(task.runs, run.id, &CheckRecord::id)) return std::move(task);
   }
-  if (job.exit_status != 0)
-    reason.insert(0, "the job failed with exit status " + std::to_string(job.exit_status) + "; ");
-  nlohmann::ordered_json row{{"job", job.slurm_name()},
-                             {"outcome", name_of(check.outcome)},
-                             {"reason", reason},
-                             {"check", check_number(check.id)},
-                             {"user", job.user},
-                             {"name", job.name},
-                             {"program", job.program},
-                             {"nodes", names_of(check.nodes, cluster.nodes())},
-                             {"sampled_by_site", job.is_drawn()},
-                             {"ended_us", job.ended.count()},
-                             {"replicas", nlohmann::ordered_json::array()}};
-  if (job.exit_status != 0) row["exit_status"] = job.exit_status;
-  if (check.outcome == Outcome::unchecked) row["obstacle"] = name_of(check.obstacle);
-  if (check.outcome != Outcome::pending && check.wanted) row["notice_pending"] = true;
-  for (const CheckReplica& replica : check.replicas) {
-    if (!replica.report.finding.has_run) continue;
-    row["replicas"].push_back({{"replica", replica.number},
-                               {"nodes", names_of(replica.nodes, cluster.nodes())},
-                               {"matches_job", check.matches_job(replica)}});
-  }
-  return row;
-}
-
-nlohmann::ordered_json repeat_row(const Call& call, const CheckRecord& check) {
-  const CheckRepeat& repeat = *check.repeat;
-  const bool has_run = check.replicas.size() > repeat.inherited &&
-                       check.replicas[repeat.inherited].report.finding.has_run;
-  return {{"check", check_number(check.id)},
-          {"nodes", names_of(has_run ? check.replicas[repeat.inherited].nodes : repeat.nodes,
-                             call.events.cluster().nodes())},
-          {"outcome", repeat_outcome_names.at(static_cast<std::size_t>(repeat.outcome))},
-          {"reason", check.wanted && call.backends.slurm() != nullptr
-                         ? call.backends.slurm()->checks().pending_reason(check)
-                         : check.reason},
-          {"by", repeat.is_retest() ? "nexad" : repeat.by}};
-}
-
-nlohmann::ordered_json task_row(const Call& call, const CheckedTask& task, bool with_details) {
-  const CheckedRuns& runs = task.runs;
-  const CheckRecord& check = decisive_run(task);
-  nlohmann::ordered_json row = check_row(call, check);
-  for (const CheckRecord& repeat : task.repeats) row["repeats"].push_back(repeat_row(call, repeat));
-  const std::uint32_t starts = runs.back().job.restart + 1;
-  if (starts > 1) {
-    row["runs"] = starts;
-    row["reason"] = "run " + std::to_string(check.job.restart + 1) + " of " +
-                    std::to_string(starts) + ": " + row["reason"].get<std::string>();
-  }
-  if (is_reproduced(check.outcome) && !has_all_runs(runs)) {
-    row["outcome"] = name_of(Outcome::unchecked);
-    row["obstacle"] = name_of(Obstacle::interrupted);
-    row["reason"] = "an earlier run was not observed; " + row["reason"].get<std::string>();
-  }
-  auto details = with_details && check.outcome != Outcome::pending
-                     ? details_of(check, CheckFiles(call.events.state().checks()))
-                     : nullptr;
-  if (!details.is_null()) row["details"] = std::move(details);
-  return row;
+  return {.runs = {run}, .repeats = {}};
 }
 
 nlohmann::ordered_json tally_row(nlohmann::ordered_json row, const CheckTally& tally) {
@@ -144,12 +62,13 @@ void call_check_list(Call&& call) {
   if (!name) return;
   nlohmann::ordered_json result{{"checks", nlohmann::ordered_json::array()}};
   nlohmann::ordered_json& rows = result["checks"];
+  CheckRows verdicts(call);
   if (name->empty()) {
     const auto& records = call.events.cluster().checks().records();
     for (auto at = records.rbegin(); at != records.rend() && rows.size() < most_recent; ++at) {
       if (may_see(call.caller, at->second) && !at->second.repeat &&
           at->second.obstacle != Obstacle::not_sampled)
-        rows.push_back(check_row(call, at->second));
+        rows.push_back(verdicts.of_run(at->second));
     }
     return answer_with(call, std::move(result));
   }
@@ -163,16 +82,14 @@ void call_check_list(Call&& call) {
     const CheckRecord& check = decisive_run(task);
     const bool is_notable = tasks->size() <= most_detailed ||
                             (check.outcome != Outcome::confirmed && !check.replicas.empty());
-    rows.push_back(task_row(call, task, is_notable && detailed++ < most_detailed));
+    rows.push_back(verdicts.of_task(task, is_notable && detailed++ < most_detailed));
     if (rows.back()["outcome"] == name_of(Outcome::confirmed)) ++confirmed;
     is_sample = is_sample || check.obstacle == Obstacle::not_sampled;
     if (std::to_string(check.job.array_job) == *name)
       array_size = std::max(array_size, check.job.array_size);
   }
   const auto has_failed = [](const auto& row) {
-    return row["outcome"] != name_of(Outcome::confirmed) &&
-           row["outcome"] != name_of(Outcome::partly) &&
-           row["outcome"] != name_of(Outcome::unchecked);
+    return !is_reproduced(row) && row["outcome"] != name_of(Outcome::unchecked);
   };
   if (is_sample && tasks->size() > 1 && std::none_of(rows.begin(), rows.end(), has_failed)) {
     result["sample"] = {
@@ -183,6 +100,40 @@ void call_check_list(Call&& call) {
   }
   if (array_size != 0) result["array_size"] = array_size;
   answer_with(call, std::move(result));
+}
+
+void call_check_files(Call&& call) {
+  std::vector<AskedFile> files;
+  const auto fields = [&](base::JsonRecord& json) {
+    json.list("files", files, [](base::JsonRecord& item, AskedFile& file) {
+      item.field("path", file.path);
+      item.field("bytes", file.bytes);
+      item.field("modified_ns", file.modified_ns);
+    });
+    json.require(files.size() <= protocol::most_asked_files, "files", "at most 1000 files");
+  };
+  if (!read_params(call, fields)) return;
+  CheckRows verdicts(call);
+  std::map<core::JobId, nlohmann::ordered_json> jobs;
+  nlohmann::ordered_json rows = nlohmann::ordered_json::array();
+  for (const AskedFile& file : files) {
+    const auto writer =
+        verdicts.lineage().last_writer(protocol::mark_of(file.path, file.bytes, file.modified_ns));
+    if (!writer || !may_see(call.caller, *writer->check)) continue;
+    const bool is_touched = writer->mark.modified_ns != file.modified_ns;
+    if (is_touched && writer->mark.content == 0) continue;
+    const auto [job, is_new] = jobs.try_emplace(writer->check->id);
+    if (is_new) job->second = verdicts.of_task(task_with(call, *writer->check), false);
+    nlohmann::ordered_json& row = rows.emplace_back(nlohmann::ordered_json{{"path", file.path}});
+    for (const char* const member : {"job", "outcome", "reason", "ended_us"})
+      row[member] = job->second[member];
+    if (is_reproduced(row) && writer->mark.content == 0) {
+      row["outcome"] = name_of(Outcome::unchecked);
+      row["reason"] = "this file was not compared";
+    }
+    if (is_touched) row["if_sha256_starts"] = fmt::format("{:016x}", writer->mark.content);
+  }
+  answer_with(call, {{"files", std::move(rows)}});
 }
 
 void call_check_attestation(Call&& call) {
@@ -196,9 +147,10 @@ void call_check_attestation(Call&& call) {
                   "name one task, such as " + tasks->front().runs.front().job.slurm_name());
   }
   const CheckRecord& check = decisive_run(tasks->front());
-  if (check.outcome == Outcome::confirmed && !has_all_runs(tasks->front().runs)) {
+  if (const auto row = CheckRows(call).of_task(tasks->front(), false);
+      row["outcome"] != name_of(check.outcome)) {
     return refuse(call, core::ErrorCode::conflict,
-                  "job " + *name + " has no attestation, because an earlier run was not observed");
+                  "job " + *name + " has no attestation: " + row["reason"].get<std::string>());
   }
   const auto made = attestation_of(check, call.events.cluster(), call.keys,
                                    CheckFiles(call.events.state().checks()));

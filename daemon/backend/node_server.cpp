@@ -258,7 +258,8 @@ Result<void> NodeServer::answer_requests(Session& session) {
   if (!*admitted) return *admitted;
   stream.set_patience(options_.patience);
   while (!stream.is_at_end()) {
-    const auto request = protocol::read_message(stream);
+    constexpr std::size_t largest_request = std::size_t{4} << 20;  // a job's `UsedFiles`
+    const auto request = protocol::read_message(stream, largest_request);
     if (!request) return request.error();
     Result<void> answered = make_error(ErrorCode::unsupported, "unknown request",
                                        "a node can request 'task' or 'hand_in'");

@@ -129,6 +129,14 @@ struct CheckRecord {
     return last->report.finding.matches_job &&
            (replica.number != 1 || last->report.finding.matches_first);
   }
+  /// One list of the job's files, from its node and from the first replica. A repeat has none.
+  [[nodiscard]] std::vector<protocol::FileMark> files(
+      std::vector<protocol::FileMark> protocol::UsedFiles::*list) const {
+    if (repeat) return {};
+    std::vector<protocol::FileMark> all = job.files.*list;
+    if (!replicas.empty()) all.append_range(replicas.front().report.files.*list);
+    return all;
+  }
   /// Of `wanted`.
   [[nodiscard]] core::ReplicaAttempt key() const {
     return {id, core::ReplicaId{wanted->number}, wanted->attempt};

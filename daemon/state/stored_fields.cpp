@@ -143,10 +143,12 @@ NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created,
 
 NEXA_STORED(JobSlurmWishes, account, qos, reservation, licenses, partition, constraint, exclude,
             nodelist, request);
+NEXA_STORED(protocol::FileMark, name, modified_ns, content);
+NEXA_STORED(protocol::UsedFiles, read, written);
 NEXA_STORED(protocol::ObservedJob, token, slurm_job, array_job, array_task, array_size, restart,
             uid, user, name, program, family, share_ppm, nodes, wishes, mail_user, ended, ran,
-            has_steps, asks_slurm, obstacle, reason, trace, exit_status);
-NEXA_STORED(protocol::CheckReport, finding, may_retry, reason, result, ran, claims, notes);
+            has_steps, asks_slurm, obstacle, reason, trace, exit_status, files);
+NEXA_STORED(protocol::CheckReport, finding, may_retry, reason, result, ran, claims, notes, files);
 NEXA_STORED(daemon::CheckReplica, number, attempt, is_on_own_nodes, since, nodes, report);
 NEXA_STORED(daemon::CheckRepeat, of, token, nodes, by, inherited, outcome, is_right);
 NEXA_STORED(daemon::CheckRecord, id, job, nodes, observed, decided, outcome, obstacle, reason,

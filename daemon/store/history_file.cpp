@@ -1,5 +1,6 @@
 #include "daemon/store/history_file.hpp"
 
+#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
@@ -19,7 +20,8 @@ namespace {
 using core::Result;
 
 // The keys: job/JOB, batch/SLURM_JOB/JOB, input/DIGEST/USER, replaced/USER/JOB/TIME,
-// needs/DIGEST/JOB, reads/EARLIER_JOB/JOB, check/CHECK, checked/SLURM_JOB/CHECK.
+// needs/DIGEST/JOB, reads/EARLIER_JOB/JOB, check/CHECK, checked/SLURM_JOB/CHECK,
+// wrote/NAME/CHECK TIME CONTENT.
 
 constexpr std::size_t longest_stored_record = std::size_t{1} << 30;
 
@@ -50,6 +52,15 @@ std::string prefix_of_readers(core::JobId job) {
 
 std::string prefix_of_checks(std::uint32_t slurm_job) {
   return "checked/" + std::to_string(slurm_job) + '/';
+}
+
+std::string prefix_of_versions(std::uint64_t name) {
+  return "wrote/" + std::to_string(name) + '/';
+}
+
+std::string key_of_version(core::JobId check, const protocol::FileMark& mark) {
+  return fmt::format("{}{} {} {}", prefix_of_versions(mark.name), check.value, mark.modified_ns,
+                     mark.content);
 }
 
 std::string damage_mark_of(const std::string& path) {
@@ -209,6 +220,8 @@ void HistoryFile::put_check(const CheckRecord& check) {
   for (const std::uint32_t job : {check.job.slurm_job, check.job.array_job}) {
     if (job != 0) keys_.set(prefix_of_checks(job) + id, {""});
   }
+  for (const protocol::FileMark& mark : check.files(&protocol::UsedFiles::written))
+    keys_.set(key_of_version(check.id, mark), {""});
 }
 
 void HistoryFile::erase_check(core::JobId check) {
@@ -216,6 +229,8 @@ void HistoryFile::erase_check(core::JobId check) {
   for (const CheckRecord& found : checks_with({id})) {
     for (const std::uint32_t job : {found.job.slurm_job, found.job.array_job})
       keys_.erase(prefix_of_checks(job) + id);
+    for (const protocol::FileMark& mark : found.files(&protocol::UsedFiles::written))
+      keys_.erase(key_of_version(check, mark));
     keys_.erase("check/" + id);
   }
 }
@@ -236,6 +251,21 @@ std::vector<CheckRecord> HistoryFile::checks_of(std::uint32_t slurm_job) const {
 
 std::vector<CheckRecord> HistoryFile::oldest_checks(std::uint32_t most) const {
   return checks_with(keys_below("check/", most));  // all their IDs have ten digits
+}
+
+std::optional<CheckRecord> HistoryFile::find_check(core::JobId id) const {
+  std::vector<CheckRecord> found = checks_with({std::to_string(id.value)});
+  return found.empty() ? std::nullopt : std::optional(std::move(found.front()));
+}
+
+std::vector<WrittenFile> HistoryFile::versions_of(std::uint64_t name) const {
+  std::vector<WrittenFile> versions;
+  for (const std::string& rest : keys_below(prefix_of_versions(name))) {
+    versions.push_back({core::JobId{number_in<std::uint32_t>(rest)},
+                        {name, number_in<std::int64_t>(rest.substr(rest.find(' ') + 1)),
+                         number_in<std::uint64_t>(rest.substr(rest.rfind(' ') + 1))}});
+  }
+  return versions;
 }
 
 std::map<core::JobId, core::Time> HistoryFile::replaced_jobs(const std::string& user) const {

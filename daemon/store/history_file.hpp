@@ -14,6 +14,11 @@
 
 namespace nexa::daemon {
 
+struct WrittenFile {
+  core::JobId check;
+  protocol::FileMark mark;
+};
+
 /// The decided jobs and closed checks of a cluster in `history.db`. It is derived from the event
 /// log, and can be built again from it.
 class HistoryFile final : public JobHistory {
@@ -38,6 +43,9 @@ class HistoryFile final : public JobHistory {
   void erase_check(core::JobId check) override;
   [[nodiscard]] std::vector<CheckRecord> checks_of(std::uint32_t slurm_job) const override;
   [[nodiscard]] std::vector<CheckRecord> oldest_checks(std::uint32_t most) const;
+  [[nodiscard]] std::optional<CheckRecord> find_check(core::JobId id) const;
+  /// What checked jobs have written under this `FileMark::name`.
+  [[nodiscard]] std::vector<WrittenFile> versions_of(std::uint64_t name) const;
   /// The user's jobs whose results were replaced, and when.
   [[nodiscard]] std::map<core::JobId, core::Time> replaced_jobs(const std::string& user) const;
   /// Whether a job of the user has had this input.

@@ -358,6 +358,15 @@ std::map<std::string, std::string> SeenFiles::sources() const {
   return versions;
 }
 
+std::vector<std::string> SeenFiles::inputs() const {
+  std::vector<std::string> paths;
+  for (const auto& [path, touches] : touches_) {
+    const std::string before = touches.substr(0, touches.find(static_cast<char>(Touch::replaced)));
+    if (includes(before, Touch::read) || includes(before, Touch::updated)) paths.push_back(path);
+  }
+  return paths;
+}
+
 std::set<std::string> SeenFiles::appended() const {
   std::set<std::string> paths;
   for (const auto& [path, touches] : touches_) {

@@ -56,6 +56,8 @@ class SeenFiles {
   [[nodiscard]] bool has_found_undone(const std::string& path) const;
   /// The files that it has only read, each with a text that changes with its content.
   [[nodiscard]] std::map<std::string, std::string> sources() const;
+  /// The paths whose earlier content it has used.
+  [[nodiscard]] std::vector<std::string> inputs() const;
   /// The files to which it has only appended.
   [[nodiscard]] std::set<std::string> appended() const;
 

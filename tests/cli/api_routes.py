@@ -13,7 +13,7 @@ FOR_EVERYBODY = {"metrics", "hello", "event.follow", "input.put", "job.submit", 
                  "sponsor.list", "leaderboard", "dispute.list", "ledger.checkpoint",
                  "ledger.consistency", "token.list", "overview", "node.reputation", "session.link",
                  "session.close", "check.list", "check.report", "input.find", "workflow.submit",
-                 "health.list"}
+                 "health.list", "check.files"}
 
 
 class Routes(ApiTest):
@@ -80,6 +80,7 @@ class Routes(ApiTest):
             "credit.transfer": ({}, {"to": "nobody", "amount": "1"}),
             "credit.grant": ({}, {"user": "carol", "amount": "1"}), "dispute.open": ({}, job),
             "check.attestation": ({"slurm_job": "7"}, None),
+            "check.files": ({}, {"files": [{"path": "/a", "bytes": 1, "modified_ns": 1}]}),
             "check.repeat": ({"slurm_job": "7"}, {"nodes": "cpu-1"}),
             "ledger.proof": ({**job, "entry": entry}, None),
             "ledger.consistency": ({"from": 1}, None), "token.create": ({}, {"scope": "read"}),

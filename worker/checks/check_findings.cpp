@@ -23,6 +23,7 @@
 #include "worker/checks/check_experiment.hpp"
 #include "worker/checks/check_stage.hpp"
 #include "worker/checks/replica_report.hpp"
+#include "worker/checks/used_files.hpp"
 #include "worker/checks/user_key.hpp"
 
 namespace nexa::worker::checks {
@@ -133,6 +134,10 @@ class ReplicaJudge {
     const runs::CheckJudgement judgement = runs::judge_check(runs_, rules);
     ReplicaReport found = report_on(inputs_, runs_, judgement, seen);
     protocol::CheckReport& report = found.report;
+    if (runs_.size() == 2) {
+      report.files =
+          unobserved_files(inputs_.trace, seen, runs_[judge::subject].result.files, inputs_.caches);
+    }
     if (report.finding.matches_job) {
       report.claims = claims_of(inputs_.trace, runs_[judge::subject], seen, rule_of);
     } else if (report.finding.obstacle == Obstacle::none) {

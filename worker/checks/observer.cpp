@@ -29,6 +29,7 @@
 #include "worker/checks/job_facts.hpp"
 #include "worker/checks/job_recording.hpp"
 #include "worker/checks/step_reports.hpp"
+#include "worker/checks/used_files.hpp"
 #include "worker/checks/user_key.hpp"
 
 namespace nexa::worker::checks {
@@ -341,6 +342,8 @@ class JobObserver {
     trace_.result.end_s = trace_.ended_ns / 1'000'000'000;
     trace_.result.hosts = job_.nodes;
     for (const std::string& name : names_of_host()) trace_.result.hosts.push_back(name);
+    job_.files =
+        observed_files(trace_, observe::BlobDirectory(parcel_->blobs()), node_.link.caches);
     seal_variables(trace_);
     auto stored = observe::BlobDirectory(parcel_->blobs()).add_text(to_bytes(trace_));
     if (!stored || trace_.script.empty())

@@ -144,7 +144,7 @@ const tones = {
   active: 'running committed revealed open pending',
   warning:
     'waiting held draining suspect kept_off priced_out inconclusive too_late unverified not_compared partly differs varies',
-  bad: 'failed invalid error no_reply quarantined expelled faulty penalized down replaced wrong',
+  bad: 'failed invalid error no_reply quarantined expelled faulty penalized down replaced wrong derived',
 };
 
 export const toneOf = (state: string): string =>

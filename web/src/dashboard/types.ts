@@ -155,7 +155,7 @@ export interface Check {
   name: string;
   user: string;
   ended_us: number;
-  outcome: 'pending' | 'confirmed' | 'partly' | 'wrong' | 'differs' | 'varies' | 'unchecked';
+  outcome: 'pending' | 'confirmed' | 'partly' | 'wrong' | 'differs' | 'derived' | 'varies' | 'unchecked';
   reason: string;
 }
 
