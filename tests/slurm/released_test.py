@@ -138,6 +138,11 @@ class Release040Checks(Release030Checks):
     archive = "0.4.0-checks.tar.gz"
 
 
+class Format4Checks(Release030Checks):
+    """Its environments are encrypted, and its records have the files that each job has used."""
+    archive = "format-4-checks.tar.gz"
+
+
 class Format3Screening(StoredChecks):
     archive = "format-3-screening.tar.gz"
 

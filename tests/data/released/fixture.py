@@ -27,7 +27,7 @@ def with_long_periods(cluster):
 
 
 def clear_environment():
-    """nexad stores the environment of a Slurm job, which must not be the developer's."""
+    """A fixture has the environment of a Slurm job, which must not be the developer's."""
     os.environ.clear()
     os.environ["PATH"] = PATH
 

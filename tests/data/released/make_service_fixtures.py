@@ -309,7 +309,9 @@ class Checks(CheckTest):
         for outcome, *job in (("confirmed", "date; sort words > sorted"),
                               ("varies", "echo $RANDOM$RANDOM > random"), ("unchecked", "true"),
                               ("differs", rounding + "echo $e > exact", "-w", "n1"),
-                              ("wrong", WRONG_ON.format("n3") + "echo $e > energy", "-w", "n3")):
+                              ("wrong", WRONG_ON.format("n3") + "echo $e > energy", "-w", "n3"),
+                              ("derived", "sha256sum energy > sum", "-w", "n2"),
+                              ("partly", "sort words > known; echo $SRANDOM > run")):
             jobs[outcome] = self.checked(*job)
             self.assert_outcome(jobs[outcome], outcome)
         jobs["sample"] = self.sbatch("echo $SLURM_ARRAY_TASK_ID > task$SLURM_ARRAY_TASK_ID",
