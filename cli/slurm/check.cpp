@@ -218,8 +218,7 @@ core::Result<void> save_attestation(protocol::Client& client, const CheckArgumen
   const auto bundle = client.call("check.attestation", Answered{{"slurm_job", given.jobs.front()}});
   if (!bundle) return bundle.error();
   auto written = base::write_file(given.attestation, text_in(bundle->result, "text"));
-  // An older nexad sends no keys.
-  if (!written || options.quiet || !bundle->result.contains("verifier_key")) return written;
+  if (!written || options.quiet) return written;
   std::string keys;
   for (const Answered& key : member(bundle->result, "node_keys")) {
     if (key.is_string()) keys += " --key " + key.get<std::string>();
@@ -278,10 +277,11 @@ int show_directory(const CheckArguments& given, const GlobalOptions& options) {
        .needs = {"files"},
        .text = [&](const Answered& files) { return checked_files_text(files, options); }},
       *answer, options);
+  if (code != exit_done) return code;
   const Answered files = rows_in(*answer, "files");
-  return code != exit_done ? code
-         : files.empty()   ? exit_failed
-                           : exit_code_of_checks(files, Answered::array(), false);
+  const int of_files =
+      files.empty() ? exit_failed : exit_code_of_checks(files, Answered::array(), false);
+  return of_files == exit_done && number_in(*answer, "other_files") != 0 ? exit_partly : of_files;
 }
 
 int show_checks(const CheckArguments& given, const GlobalOptions& options) {
@@ -341,8 +341,8 @@ void add_check_command(CLI::App& root, CommandContext& context) {
       "confirmed, partly, wrong, differs, derived, varies, unchecked or pending. The exit code is\n"
       "0 if every job and task is confirmed, 6 if some are only partly confirmed, and otherwise "
       "1.\n"
-      "For a directory, it lists the files that checked jobs have written there. Without an\n"
-      "argument, it lists your latest checks.\n\n"
+      "For a directory, it lists the files that checked jobs have written there. With other files\n"
+      "beside them, the code is 6 at best. Without an argument, it lists your latest checks.\n\n"
       "Examples:\n"
       "  nexa check 1234 --wait\n"
       "  nexa check results/");

@@ -48,8 +48,23 @@ class LineageTest(CheckTest):
         self.assert_outcome(again[2], "confirmed")
         self.assert_outcome(later[1], "derived")
         (self.home / "sorted").write_text("x\ny\n")
-        self.assertEqual(self.listed(0),
+        self.assertEqual(self.listed(6),
                          (dict.fromkeys(("energy", "sum", "report"), "confirmed"), []))
+
+    def test_a_directory_is_confirmed_only_if_all_its_files_are(self):
+        self.assert_outcome(self.step("mkdir out; sort words > out/sorted", "n1"), "confirmed")
+        out, right = self.home / "out", {"sorted": "confirmed"}
+        self.assertEqual(self.listed(0, out), (right, []))
+        wrong = self.step(WRONG_ON.format("n6") + "echo $e > energy", "n6")
+        self.assert_outcome(wrong, "wrong")
+        (out / "link").symlink_to("../energy")
+        self.assertEqual(self.listed(1, out), (right | {"link": "wrong"}, [wrong]))
+        (self.home / "energy").replace(out / "link")
+        self.assertEqual(self.listed(6, out), (right, []))
+        (out / "private").mkdir(0o700)
+        (out / os.fsdecode(b"caf\xe9")).touch()
+        self.assertEqual(self.listed(1, out),
+                         (right | {"private": "unchecked", "caf?": "unchecked"}, []))
 
     def test_standard_output_and_an_update_in_place_pass_a_verdict_on(self):
         self.slurm("scontrol", "update", "nodename=n[1-3,5-6]", "state=drain", "reason=x")
