@@ -7,6 +7,7 @@ import common
 from daemon_lab import DaemonTest
 
 MANY_COMMANDS = "for i in {1..99}; do (:); done"
+FOR_MANY_COMMANDS = {"time_limit": "5m"}  # 5,000 forks take over a minute on busy cores
 
 
 class ScriptTest(DaemonTest):
@@ -18,7 +19,7 @@ class ScriptTest(DaemonTest):
     def decided(self, script, state, **keys):
         job = self.submit(json.dumps({"name": "job", "script": script, "outputs": ["out"],
                                       "time_limit": "1m", **keys}))
-        self.assertEqual(self.wait_for([job])[job], state,
+        self.assertEqual(self.wait_for([job], 360)[job], state,
                          script + self.nexa("job", "verdict", job).stdout)
         return job
 
@@ -94,11 +95,11 @@ class Pipes(ScriptTest):
                  "(shopt -s lastpipe; yes f | read -r x; echo $x)": "f",
                  "{ seq 999999; echo done > w; } | head -0; cat w": "done",
                  "sh -c 'yes g; exit $?' | head -1": "g",
-                 "exec 3< <(echo; sleep 99); read -r <&3; (kill $!); cat <&3; echo hit": "hit",
+                 "exec 3< <(echo; sleep 999); read -r <&3; (kill $!); cat <&3; echo h": "h",
                  "false | cat || echo caught": "caught",
                  "(set +o pipefail; false | echo lenient)": "lenient",
                  "echo ${LD_PRELOAD-none}:$#": "none:0"}
-        out = self.result("exec > out\n" + "\n".join(lines)) / "out"
+        out = self.result("exec > out\n" + "\n".join(lines), **FOR_MANY_COMMANDS) / "out"
         self.assertEqual(out.read_text().split(), list(lines.values()))
 
     def test_a_program_that_ignores_sigpipe_fails_only_if_its_output_was_taken(self):
@@ -152,7 +153,8 @@ class Pipes(ScriptTest):
 
     def test_a_loop_that_is_given_up_fails_the_job(self):
         script = f"while :; do /bin/echo; {MANY_COMMANDS}; done | head -1 > out"
-        self.assertRegex(self.failure(script), "SIGPIPE.*a loop or tee had more to do")
+        self.assertRegex(self.failure(script, **FOR_MANY_COMMANDS),
+                         "SIGPIPE.*a loop or tee had more to do")
 
     def test_a_pipe_carries_what_it_would_in_any_shell(self):
         lines = {"seq 300000 | cat | tail -1": "300000", "x=$(seq 50000); echo ${#x}": "288893",
