@@ -30,14 +30,26 @@ welcome: 10000
 REWARD, WITHDRAW, CLAW_BACK = 6, 20, 21
 
 
+def looks(seconds):
+    """Yields until so much time has passed, and once more.
+
+    Most looks start a command, which takes processor time from what the test waits for. So the
+    pauses grow with the wait, and with the time that a look has taken.
+    """
+    start = time.monotonic()
+    while (before := time.monotonic()) < start + seconds:
+        yield
+        now = time.monotonic()
+        time.sleep(min(max(0.03, (now - start) / 8, 2 * (now - before)), 1))
+    yield
+
+
 def wait_until(condition, seconds=120):
     """What the condition returns once that is true."""
-    end = time.monotonic() + seconds
-    while not (found := condition()):
-        if time.monotonic() > end:
-            raise AssertionError(f"timed out after {seconds} s")
-        time.sleep(0.05)
-    return found
+    for _ in looks(seconds):
+        if found := condition():
+            return found
+    raise AssertionError(f"timed out after {seconds} s")
 
 
 class Gate:
@@ -102,13 +114,11 @@ class DaemonTest(common.CommandTest):
             [NEXAD, "--state", self.state, "--socket", self.socket, "--cluster",
              self.cluster_file, *options], stdout=self.log, stderr=self.log, cwd=self.folder,
             env={**os.environ, **self.environment})
-        end = time.monotonic() + 120
-        while time.monotonic() < end:
+        for _ in looks(120):
             if self.daemon.poll() is not None:
                 self.fail("nexad has ended: " + self.daemon_log())
             if self.nexa("node", "list").returncode == 0:
                 return
-            time.sleep(0.02)
         self.fail("nexad does not answer: " + self.daemon_log())
 
     def new_gate(self):
@@ -174,18 +184,16 @@ class DaemonTest(common.CommandTest):
 
     def wait_for(self, jobs, seconds=120):
         """The states of the jobs once all are decided."""
-        end = time.monotonic() + seconds
         open_states = {"held", "waiting", "running"}
-        states = {}
-        while True:
-            for job in jobs:
-                if states.get(job, "waiting") in open_states:
-                    states[job] = self.state_of(job)
-            if not open_states & set(states.values()):
-                return states
-            if time.monotonic() > end:
-                self.fail(f"not decided: {states}\n{self.daemon_log()}")
-            time.sleep(0.1)
+        states = dict.fromkeys(jobs, "waiting")
+
+        def is_decided(job):
+            if states[job] in open_states:
+                states[job] = self.state_of(job)
+            return states[job] not in open_states
+        if not any(all(map(is_decided, states)) for _ in looks(seconds)):
+            self.fail(f"not decided: {states}\n{self.daemon_log()}")
+        return states
 
     def recorded(self):
         """The lines of the event log's segments, without their headers."""
