@@ -1698,11 +1698,12 @@ components:
       type: object
       description: >-
         How far the result of a decided job is verified. Only the level compared is verified.
+        With partly, some values could be neither confirmed nor disputed.
         With node_record, one node's result was accepted without comparison; a job with
         redundancy.min_quorum of 2 or more is always compared. Job events have this member too.
       required: [level, compared_with, partial]
       properties:
-        level: {type: string, enum: [compared, node_record, unverified]}
+        level: {type: string, enum: [compared, partly, node_record, unverified]}
         compared_with: {type: integer, description: Other independent results that agree}
         partial: {type: boolean, description: The job excludes parts from the comparison}
         reason: {type: string, description: Why it is unverified}

@@ -32,7 +32,7 @@ std::string used_by_lines(const Answered& response) {
 
 bool lacks_comparison(const Answered& response) {
   const auto assurance = verify::assurance_in(response);
-  return assurance && !assurance->is_verified();
+  return assurance && assurance->compared_with == 0;
 }
 
 std::string assurance_lines(const Answered& response) {
@@ -52,7 +52,8 @@ std::string assurance_lines(const Answered& response) {
 std::string assurance_cell(const Answered& job) {
   const auto assurance = verify::assurance_in(job);
   if (!assurance) return "-";
-  return std::string(assurance->level_name()) + (assurance->partial ? ",partial" : "") +
+  return std::string(assurance->level_name()) +
+         (assurance->is_verified() && assurance->partial ? ",partial" : "") +
          (number_in(job, "replaced_us") ? ",replaced" : "");
 }
 

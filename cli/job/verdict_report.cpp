@@ -15,6 +15,7 @@
 #include "cli/job/class_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_purge.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -88,7 +89,7 @@ std::string verdict_line(const Answered& verdict) {
   if (text_in(verdict, "outcome") == "accepted" && lacks_comparison(verdict)) {
     return text + ", not verified\n";
   }
-  if (member(verdict, "native").contains("unverified")) text += ", partly verified";
+  if (verify::assurance_in(verdict).value_or({}).is_partly()) text += ", partly verified";
   if (flag_in(verdict, "confirmed")) text += ", confirmed by a trusted node";
   return text + '\n';
 }

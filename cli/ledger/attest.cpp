@@ -110,7 +110,8 @@ void add_attest_verify(CLI::App& attest, CommandContext& context) {
   CLI::App* verify = add_command(
       attest, "verify", "Verify a result's attestations, verdict and files offline",
       "Exit code 0: independent replicas have verified the result; 1: a problem was found, or\n"
-      "the job is wrong; 3: the evidence is intact, but does not verify the result.\n"
+      "the job is wrong; 3: the evidence is intact, but does not verify the result;\n"
+      "6: the replicas agree, but some values are unverified.\n"
       "KEY is a public key NAME+ID+BASE64, or a file with one key per line.\n\n"
       "Examples:\n"
       "  nexa attest verify 42.intoto.jsonl --key nodes.vkeys --verifier coord.vkey\n"

@@ -125,7 +125,7 @@ AttestConclusion conclusion_of(const AttestReport& report) {
             fmt::format("the evidence is intact, and the Slurm job is WRONG: {} agree against it\n",
                         nodes)};
   }
-  if (!proven.is_verified()) {
+  if (!proven.is_verified() && !proven.is_partly()) {
     const bool is_alone = proven.level == core::AssuranceLevel::node_record;
     return {"unverified", exit_impossible, proven,
             fmt::format("the evidence is intact, but the result {} is {}\n{}",
@@ -139,12 +139,15 @@ AttestConclusion conclusion_of(const AttestReport& report) {
             "the evidence is intact, but the job's first result was WRONG and has been replaced\n"
             "     = help: test the files that you have, with --archive or --artifact\n"};
   }
-  std::string text =
-      fmt::format("verified{}: {} for the canonical result {}\n", proven.partial ? " in part" : "",
-                  nodes, to_text(verdict.canonical));
+  std::string text = fmt::format("{}: {} for the canonical result {}\n",
+                                 proven.is_partly() ? "partly, since some values are unverified"
+                                 : proven.partial   ? "verified in part"
+                                                    : "verified",
+                                 nodes, to_text(verdict.canonical));
   for (const verify::UnverifiedPart& each : verdict.unverified) {
     text += fmt::format("  not compared, so not verified: {}: {}\n", each.path, each.part);
   }
+  if (proven.is_partly()) return {"partly", exit_partly, proven, std::move(text)};
   return {"verified", exit_done, proven, std::move(text)};
 }
 

@@ -12,9 +12,10 @@ enum class AssuranceLevel : std::uint8_t {
   compared,     ///< independent results agree with it; the only level that is called verified
   node_record,  ///< accepted because its node is established or trusted
   unverified,
+  partly,  ///< as `compared`, but some values could be neither confirmed nor disputed
 };
-inline constexpr std::array<std::string_view, 3> assurance_level_names{"compared", "node_record",
-                                                                       "unverified"};
+inline constexpr std::array<std::string_view, 4> assurance_level_names{"compared", "node_record",
+                                                                       "unverified", "partly"};
 
 /// How far a result was verified.
 struct Assurance {
@@ -24,6 +25,7 @@ struct Assurance {
   std::string reason{};             ///< why it is unverified; may be empty
 
   [[nodiscard]] bool is_verified() const { return level == AssuranceLevel::compared; }
+  [[nodiscard]] bool is_partly() const { return level == AssuranceLevel::partly; }
   [[nodiscard]] std::string_view level_name() const {
     return assurance_level_names.at(static_cast<std::size_t>(level));
   }

@@ -141,7 +141,11 @@ void add_input_warnings(Json& response, const Call& call, const JobRecord& job) 
       if (result_read_by(reader, *earlier) != earlier->canonical()) {
         warn("replaced_input", what + " that was WRONG and has been replaced",
              "submit the jobs that follow that one again");
-      } else if (!assurance_of(*earlier, earlier->canonical()).is_verified()) {
+      } else if (const auto level = assurance_of(*earlier, earlier->canonical());
+                 level.is_partly()) {
+        warn("uncompared_input", what + " that has unverified values",
+             "'nexa job verdict' lists them");
+      } else if (!level.is_verified()) {
         warn("uncompared_input", what + " that was not compared",
              "submit every job of a pipeline with '--compare'");
       }

@@ -502,6 +502,8 @@ void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
   if (json.has("rounding", comparison.is_rounding)) json.field("rounding", comparison.is_rounding);
   if (json.has("unjudged", comparison.is_unjudged)) json.field("unjudged", comparison.is_unjudged);
   if (json.has("partial", comparison.is_partial)) json.field("partial", comparison.is_partial);
+  if (json.has("unverified", comparison.has_unverified))
+    json.field("unverified", comparison.has_unverified);
 }
 
 void correction_fields(JsonRecord& json, CorrectedComparison& correction) {

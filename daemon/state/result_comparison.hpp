@@ -15,10 +15,11 @@ struct ResultComparison {
   bool equal = false;
   std::uint64_t distance = 0;
   std::int32_t lean_permille = 0;
-  std::string reason;        ///< why not, for a person
-  bool is_rounding = false;  ///< they are not equal, but differ only by rounding
-  bool is_unjudged = false;  ///< see `validator::Comparison`
-  bool is_partial = false;   ///< a file has excuses, or a value is unverified
+  std::string reason;           ///< why not, for a person
+  bool is_rounding = false;     ///< they are not equal, but differ only by rounding
+  bool is_unjudged = false;     ///< see `validator::Comparison`
+  bool is_partial = false;      ///< a file has excuses, or a value is unverified
+  bool has_unverified = false;  ///< the latter
   friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
 };
 

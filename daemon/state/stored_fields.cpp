@@ -33,7 +33,7 @@ NEXA_STORED(daemon::JobPlan, request, rules, comparator, limit, value, quote, co
 NEXA_STORED(daemon::BatchJob, id, submission, step);
 NEXA_STORED(daemon::ReplicaUsage, wall, core_time, memory_peak_kib);
 NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, reason, is_rounding,
-            is_unjudged, is_partial);
+            is_unjudged, is_partial, has_unverified);
 NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status, usage,
             may_repeat);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,

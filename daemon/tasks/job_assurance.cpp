@@ -61,6 +61,13 @@ bool is_contradicted(const JobRecord& job, const ReplicaRecord& result) {
   });
 }
 
+/// Whether a comparison of an accepted result has this flag.
+bool has_agreed_with(const JobRecord& job, bool ResultComparison::*flag) {
+  return std::ranges::any_of(job.replicas, [&](const ReplicaRecord& replica) {
+    return replica.agrees() && std::ranges::any_of(replica.comparisons, flag);
+  });
+}
+
 }  // namespace
 
 core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica) {
@@ -81,8 +88,11 @@ core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica) {
     if (is_contradicted(job, *result)) return {.reason = "another result differs, and none agrees"};
     return {.level = core::AssuranceLevel::node_record};
   }
-  const bool partial = !unverified_parts(job).empty();
-  return {.level = core::AssuranceLevel::compared, .compared_with = others, .partial = partial};
+  return {.level = has_agreed_with(job, &ResultComparison::has_unverified)
+                       ? core::AssuranceLevel::partly
+                       : core::AssuranceLevel::compared,
+          .compared_with = others,
+          .partial = !unverified_parts(job).empty()};
 }
 
 std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job) {
@@ -93,10 +103,7 @@ std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job) {
     std::string part = formats::job::unverified_part(output);
     if (!part.empty()) parts.push_back({output.path, std::move(part)});
   }
-  if (std::ranges::any_of(job.replicas, [](const ReplicaRecord& replica) {
-        return replica.agrees() &&
-               std::ranges::any_of(replica.comparisons, &ResultComparison::is_partial);
-      }))
+  if (has_agreed_with(job, &ResultComparison::is_partial))
     parts.push_back(verify::excused_file("*"));
   return parts;
 }

@@ -24,13 +24,11 @@ nlohmann::ordered_json details_of_replica(const CheckRecord& check, const CheckF
 }
 
 void add_unverified_files(JobEvidence& evidence, const nlohmann::ordered_json& details) {
-  for (const char* const list : {"masked", "not_compared"}) {
-    const auto count = base::number_in(details, (list + std::string("_count")).c_str()).value_or(0);
-    if (count != 0) {
-      evidence.unverified.push_back(
-          {".", std::to_string(count) + (list[0] == 'm' ? " files with masked fields"
-                                                        : " files that were not compared")});
-    }
+  for (const auto& [key, what] : {std::pair("masked_count", " files with masked fields"),
+                                  {"not_compared_count", " files that were not compared"},
+                                  {"unverified_count", " kinds of unverified values"}}) {
+    if (const auto count = base::number_in(details, key).value_or(0); count != 0)
+      evidence.unverified.push_back({".", std::to_string(count) + what});
   }
 }
 
@@ -48,7 +46,8 @@ nlohmann::ordered_json details_of(const CheckRecord& check, const CheckFiles& fi
 
 core::Result<CheckAttestation> attestation_of(const CheckRecord& check, const Cluster& cluster,
                                               const Keys& keys, const CheckFiles& files) {
-  const bool is_confirmed = check.outcome == validator::checks::Outcome::confirmed;
+  const bool is_partly = check.outcome == validator::checks::Outcome::partly;
+  const bool is_confirmed = is_partly || check.outcome == validator::checks::Outcome::confirmed;
   if (!is_confirmed && !check.is_outvoted()) {
     return core::make_error(core::ErrorCode::conflict,
                             "job " + check.job.slurm_name() +
@@ -105,9 +104,10 @@ core::Result<CheckAttestation> attestation_of(const CheckRecord& check, const Cl
         "'checks.keep' in the cluster file says how long they are stored");
   }
   add_unverified_files(evidence, details);
-  evidence.assurance = {.level = core::AssuranceLevel::compared,
-                        .compared_with = 1,
-                        .partial = !evidence.unverified.empty()};
+  evidence.assurance = {
+      .level = is_partly ? core::AssuranceLevel::partly : core::AssuranceLevel::compared,
+      .compared_with = 1,
+      .partial = !evidence.unverified.empty()};
   auto bundle = make_bundle(evidence, keys.coordinator());
   if (!bundle) return bundle.error();
   CheckAttestation made{.text = std::move(bundle->text), .node_keys = {}};

@@ -70,7 +70,7 @@ class NativeComparison {
       if (auto done = correct_comparisons_of(earlier); !done) return done;
       // A comparator may accept what the judge cannot read.
       if (comparisons[earlier].equal && experiments_.empty() && has_same_streams(earlier)) {
-        comparisons[earlier].is_partial = std::ranges::any_of(
+        comparisons[earlier].is_partial = comparisons[earlier].has_unverified = std::ranges::any_of(
             subjects_, [](const auto& one) { return !one.second.uncovered.empty(); });
         continue;
       }
@@ -162,8 +162,17 @@ class NativeComparison {
         subjects_, [&](const auto& one) { return one.second.supports(place, judge::reference); });
   }
 
-  [[nodiscard]] bool is_partial() const {
-    return std::ranges::any_of(subjects_, [](const auto& one) { return one.second.is_partial; });
+  /// For two runs that were judged only against others. What varies in a subject that differs says
+  /// nothing about those that agree.
+  void set_equal(ResultComparison& comparison) const {
+    const auto agrees = [](const auto& one) { return one.second.difference.empty(); };
+    const bool has_any_agreed = std::ranges::any_of(subjects_, agrees);
+    ReplicaJudgement all;
+    for (const auto& one : subjects_) {
+      all.is_partial |= one.second.is_partial;
+      all.has_unverified |= one.second.has_unverified && (agrees(one) || !has_any_agreed);
+    }
+    set_equal(comparison, all);
   }
 
   void compare_experiment(std::size_t experiment, std::size_t other,
@@ -175,8 +184,8 @@ class NativeComparison {
                               });
     comparison = {.other = comparison.other,
                   .equal = agrees,
-                  .reason = agrees ? "" : "the experiment has another result",
-                  .is_partial = agrees && is_partial()};
+                  .reason = agrees ? "" : "the experiment has another result"};
+    if (agrees) set_equal(comparison);
   }
 
   Result<void> correct_comparisons_of(std::size_t later) {
@@ -206,7 +215,7 @@ class NativeComparison {
     if (a.is_decided && b.is_decided && a.difference.empty() != b.difference.empty()) {
       apply(a.difference.empty() ? b : a, comparison);
     } else if ((a.difference.empty() && b.difference.empty()) || have_won_alike(a, b)) {
-      set_equal(comparison, is_partial());
+      set_equal(comparison);
     } else {
       const auto found = judge_runs({earlier, later});
       if (!found) return found.error();
@@ -225,17 +234,18 @@ class NativeComparison {
            std::ranges::equal(a.votes().refuted, b.votes().refuted, {}, place_of, place_of);
   }
 
-  static void set_equal(ResultComparison& comparison, bool is_partial) {
+  static void set_equal(ResultComparison& comparison, const ReplicaJudgement& found) {
     if (!comparison.equal) comparison = {.other = comparison.other, .equal = true, .reason = {}};
-    comparison.is_partial = is_partial;
+    comparison.is_partial = found.is_partial;
+    comparison.has_unverified = found.has_unverified;
   }
 
   void apply(const ReplicaJudgement& found, ResultComparison& comparison) const {
-    if (found.difference.empty()) return set_equal(comparison, found.is_partial);
+    if (found.difference.empty()) return set_equal(comparison, found);
     if (comparison.equal || comparison.reason.empty()) comparison.reason = found.difference;
     if (found.is_only_printed) comparison.reason = printed_difference;
     comparison.equal = false;
-    comparison.is_partial = false;
+    comparison.is_partial = comparison.has_unverified = false;
     comparison.is_unjudged =
         comparison.is_unjudged || (found.is_decided && found.may_be_chance && !found.is_rounding);
     comparison.distance = 0;

@@ -47,7 +47,8 @@ std::string task_lines_of(const TaskTable& table, std::string (*field)(std::stri
 }  // namespace
 
 std::string assurance_word(const core::Assurance& assurance) {
-  return std::string(assurance.level_name()) + (assurance.partial ? "_in_part" : "");
+  return std::string(assurance.level_name()) +
+         (assurance.is_verified() && assurance.partial ? "_in_part" : "");
 }
 
 std::string to_exact_csv(const TaskTable& table) {

@@ -25,6 +25,15 @@ class ChecksTest(CheckTest):
         (cls.mail / "mail").chmod(0o755)
         cls.bring_up_for_checks(f"MailProg={cls.mail}/mail")
 
+    def attested(self, job, status):
+        bundle = self.folder / f"{job}.intoto.jsonl"
+        self.assertEqual(self.lab.nexa("check", job, "--attestation", bundle).returncode, status)
+        keys = [f"--key={key}" for key in self.lab.read_cluster()["slurm"]["keys"]]
+        coordinator = self.lab.succeeds("key", "show", self.state / "keys/coordinator.key", "-q")
+        done = self.lab.nexa("attest", "verify", bundle, *keys, "--verifier", coordinator.strip())
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout
+
     def test_times_and_hosts_are_masked_and_the_attestation_verifies(self):
         job = self.checked("date; echo on $SLURM_JOB_NODELIST; sort words > r\n"
                            "echo started $(date +%FT%T.%N) > run.log; sleep 1; tar cf r.tar r")
@@ -32,13 +41,7 @@ class ChecksTest(CheckTest):
         self.assertEqual({file["name"] for file in row["details"]["masked"]},
                          {"run.log", "r.tar", "stdout.txt"})
         self.assertNotEqual(row["nodes"], row["replicas"][0]["nodes"])
-        bundle = self.folder / "check.intoto.jsonl"
-        self.lab.succeeds("check", job, "--attestation", bundle)
-        keys = [f"--key={key}" for key in self.lab.read_cluster()["slurm"]["keys"]]
-        coordinator = self.lab.succeeds("key", "show", self.state / "keys/coordinator.key", "-q")
-        shown = self.lab.succeeds("attest", "verify", bundle, *keys,
-                                  "--verifier", coordinator.strip())
-        self.assertIn("verified in part: 2 nodes", shown)
+        self.assertIn("verified in part: 2 nodes", self.attested(job, 0))
         stranger = self.lab.nexa("--json", "check", job, user=1)
         self.assertNotIn("run.log", stranger.stdout)
         self.assertEqual(json.loads(self.lab.succeeds("--json", "check", user=1))["checks"], [])
@@ -113,6 +116,7 @@ class ChecksTest(CheckTest):
             self.assertEqual([(one["name"], one["text"]) for one in row["details"]["unverified"]],
                              [("stderr.txt", f"[{(self.home / f'{job}.err').read_text()[:-1]}]")])
             self.assertEqual(len(row["replicas"]), replicas)
+            self.assertRegex(self.attested(job, 6), r"(?m)^partly, since .*: \d nodes")
 
     def test_a_result_that_looks_like_a_time_is_not_masked(self):
         lookalike = self.checked(WRONG_ON.format("n2") + "echo Half-life: $e s > r", "-w", "n2")

@@ -82,6 +82,22 @@ class ExperimentsTest(CheckTest):
                                   "the job failed with exit status 3")
         self.assertEqual(row["exit_status"], 3)
 
+    def verdict_in(self, output):
+        return json.loads(self.lab.succeeds("--json", "job", "verdict",
+                                            re.findall(r"job (\d+): accepted", output)[0]))
+
+    def attested(self, verdict, level, status):
+        self.assertEqual(verdict["assurance"]["level"], level)
+        archive, keys = self.folder / f"{verdict['job']}.tar", self.folder / "all.vkeys"
+        self.lab.succeeds("job", "result", verdict["job"], "--archive", archive)
+        with tarfile.open(archive) as files:
+            keys.write_bytes(b"".join(files.extractfile(name).read() for name in files.getnames()
+                                      if ".vkey" in name))
+        done = self.lab.nexa("attest", "verify", "--archive", archive, "--key", keys,
+                             "--verifier", keys, "--quorum", "2")
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout
+
     def test_a_verified_family_needs_experiments_once_and_for_every_vote(self):
         script = WRONG_ON.format("n3") + "((e *= 3)); date +%s > stamp; exec > r\n" + TIMED
         for option, agreeing in (("-xn3", "3 of 3"), ("-xn3", "2 of 2"), ("-wn3", "2 of 3")):
@@ -89,19 +105,12 @@ class ExperimentsTest(CheckTest):
             self.assertRegex(output, f"(?s)r: follows the clock.*{agreeing} replicas agree")
             self.assertIn("energy 1015050 ", (self.home / "r").read_text())
             self.assertLessEqual(int((self.home / "stamp").read_text()), time.time())
-        verdict = json.loads(self.lab.succeeds("--json", "job", "verdict",
-                                               re.findall(r"job (\d+): accepted", output)[0]))
+        verdict = self.verdict_in(output)
         self.assertEqual({one["node"] for one in verdict["replicas"] if one["state"] == "invalid"},
                          {"n3"})
         self.assertTrue(verdict["assurance"]["partial"])
-        archive, keys = self.folder / "result.tar", self.folder / "all.vkeys"
-        self.lab.succeeds("job", "result", verdict["job"], "--archive", archive)
-        with tarfile.open(archive) as files:
-            keys.write_bytes(b"".join(files.extractfile(name).read() for name in files.getnames()
-                                      if ".vkey" in name))
-        shown = self.lab.succeeds("attest", "verify", "--archive", archive, "--key", keys,
-                                  "--verifier", keys, "--quorum", "2")
-        self.assertRegex(shown, r"\br\b.*what differs in every replica")
+        self.assertRegex(self.attested(verdict, "compared", 0),
+                         r"\br\b.*what differs in every replica")
         self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
     def test_an_experiment_uses_nodes_again_if_no_others_are_left(self):
@@ -134,6 +143,7 @@ class ExperimentsTest(CheckTest):
         output = self.verified(WRONG_ON.format("n3") + line, "-wn3")
         self.assertRegex(output, r"(?s)^\S+ 1015050\n.*disputed +stderr.txt.*\[1015053\].*"
                                  r"unverified +stderr.txt.*2 of 3 replicas agree, partly verified")
+        self.assertRegex(self.attested(self.verdict_in(output), "partly", 6), "(?m)^partly")
         self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
 

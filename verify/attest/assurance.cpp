@@ -16,6 +16,7 @@ using core::Assurance;
 using core::AssuranceLevel;
 
 constexpr std::string_view compared_prefix = "NEXA_ASSURANCE_COMPARED_WITH_";
+constexpr std::string_view partly_prefix = "NEXA_ASSURANCE_PARTLY_WITH_";
 constexpr std::string_view node_record_property = "NEXA_ASSURANCE_NODE_RECORD";
 
 /// The comparator that the nodes have signed lists every output, as `PATH=none` if it is excluded.
@@ -32,10 +33,11 @@ bool excludes_every_output(const BundleReport& report) {
 }  // namespace
 
 std::string assurance_text(const Assurance& assurance) {
-  if (assurance.is_verified()) {
-    return fmt::format("verified{}: compared with {}", assurance.partial ? " in part" : "",
-                       base::counted(assurance.compared_with, "independent result"));
-  }
+  const std::string others = base::counted(assurance.compared_with, "independent result");
+  if (assurance.is_verified())
+    return fmt::format("verified{}: compared with {}", assurance.partial ? " in part" : "", others);
+  if (assurance.is_partly())
+    return fmt::format("partly: compared with {}, but some values are unverified", others);
   if (assurance.level == AssuranceLevel::node_record) {
     return "not verified, only accepted on the node's record without comparison";
   }
@@ -70,6 +72,7 @@ std::optional<Assurance> assurance_in(const nlohmann::ordered_json& response) {
 
 std::string assurance_property(const Assurance& assurance) {
   if (assurance.is_verified()) return fmt::format("{}{}", compared_prefix, assurance.compared_with);
+  if (assurance.is_partly()) return fmt::format("{}{}", partly_prefix, assurance.compared_with);
   if (assurance.level == AssuranceLevel::node_record) return std::string(node_record_property);
   return fmt::format("{}UNVERIFIED", assurance_prefix);
 }
@@ -80,11 +83,13 @@ Assurance proven_assurance(const BundleReport& report) {
   if (excludes_every_output(report)) return {.reason = "the job compares none of its outputs"};
   const JobVerdict& verdict = report.verdict->verdict;
   std::uint32_t others = std::max(report.quorum, 1U) - 1;
+  AssuranceLevel level = AssuranceLevel::compared;
   for (const std::string& property : verdict.properties) {
     if (!property.starts_with(assurance_prefix)) continue;
     std::uint32_t claimed = 0;
-    if (property.starts_with(compared_prefix)) {
-      std::from_chars(property.data() + compared_prefix.size(), property.data() + property.size(),
+    if (property.starts_with(partly_prefix)) level = AssuranceLevel::partly;
+    if (property.starts_with(compared_prefix) || property.starts_with(partly_prefix)) {
+      std::from_chars(property.data() + property.rfind('_') + 1, property.data() + property.size(),
                       claimed);
     } else if (property != node_record_property) {
       return {.reason = "the verdict says so"};
@@ -92,9 +97,7 @@ Assurance proven_assurance(const BundleReport& report) {
     others = std::min(others, claimed);
   }
   if (others == 0) return {.level = AssuranceLevel::node_record};
-  return {.level = AssuranceLevel::compared,
-          .compared_with = others,
-          .partial = !verdict.unverified.empty()};
+  return {.level = level, .compared_with = others, .partial = !verdict.unverified.empty()};
 }
 
 }  // namespace nexa::verify

@@ -98,9 +98,9 @@ void describe(ReplicaJudgement& found, bool is_log_alone) {
   const judge::Part* const empty = part_without_result(found);
   found.is_decided =
       !found.conclusion.next && !votes.is_open && empty == nullptr && found.has_result();
+  found.has_unverified = !votes.unverified.empty() || !found.uncovered.empty();
   found.is_partial =
-      !votes.unverified.empty() || !found.uncovered.empty() ||
-      std::ranges::any_of(found.parts, [](const judge::Part& part) {
+      found.has_unverified || std::ranges::any_of(found.parts, [](const judge::Part& part) {
         return !part.is_log && std::ranges::any_of(part.excuses, [](const auto& one) {
           return one.cause != Cause::rule;
         });

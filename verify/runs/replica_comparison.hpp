@@ -30,9 +30,10 @@ struct ReplicaJudgement : judge::Judgement {
   std::string difference{};      ///< for a person; empty if the first two replicas agree
   bool is_only_printed = false;  ///< the difference, beside files that agree
   bool is_rounding = false;
-  bool may_be_chance = false;  ///< a lost vote is no evidence against the node
-  bool is_partial = false;     ///< a file has excuses, or a value is unverified
-  bool is_decided = false;     ///< the votes are final, and leave a result
+  bool may_be_chance = false;   ///< a lost vote is no evidence against the node
+  bool is_partial = false;      ///< a file has excuses, or a value is unverified
+  bool has_unverified = false;  ///< the latter
+  bool is_decided = false;      ///< the votes are final, and leave a result
 
   /// Whether a further run has the version of `side` wherever the first two differ.
   [[nodiscard]] bool supports(std::size_t run, std::size_t side) const;

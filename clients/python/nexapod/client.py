@@ -47,7 +47,7 @@ class Node(TypedDict):
 
 class Assurance(NamedTuple):
     """How far a result is verified."""
-    level: str  # compared, node_record (accepted without comparison), or unverified
+    level: str  # compared, partly, node_record (accepted without comparison), or unverified
     compared_with: int  # other independent results that agree
     partial: bool  # the job excludes parts from the comparison
     replaced: bool  # an earlier result was wrong; the verdict lists its users in `used_by`

@@ -114,7 +114,8 @@ TEST(EvidenceBundle, ProvesNoMoreThanIsBothClaimedAndSigned) {
   const auto proven = [&] { return verify::proven_assurance(checked(good_bundle(evidence).text)); };
   evidence.assurance.compared_with = 5;
   EXPECT_EQ(proven().compared_with, 1U);
-  for (const auto level : {core::AssuranceLevel::node_record, core::AssuranceLevel::unverified}) {
+  using enum core::AssuranceLevel;
+  for (const auto level : {partly, node_record, unverified}) {
     evidence.assurance.level = level;
     EXPECT_EQ(proven().level, level);
   }

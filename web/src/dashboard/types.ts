@@ -36,7 +36,7 @@ export interface Balance {
 }
 
 export interface Assurance {
-  level: 'compared' | 'node_record' | 'unverified';
+  level: 'compared' | 'partly' | 'node_record' | 'unverified';
   compared_with: number;
   partial: boolean;
   reason?: string;

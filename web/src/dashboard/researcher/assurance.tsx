@@ -15,6 +15,7 @@ export function Level({ of: { level, partial } }: { of: Assurance }): VNode {
 
 export function assuranceText({ level, compared_with, reason = '' }: Assurance): string {
   if (level === 'compared') return `compared with ${counted(compared_with, 'independent result')}`;
+  if (level === 'partly') return 'compared, but some values are unverified';
   return level === 'node_record' ? "accepted on the node's record" : reason;
 }
 
