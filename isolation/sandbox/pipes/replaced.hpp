@@ -29,7 +29,7 @@ Type* shell_symbol(const char* name) {
 
 /// `$BASH_COMMAND`: the command that runs, before its expansion.
 inline const char* current_command() {
-  static const auto* const text = shell_symbol<const char*>("the_printed_command_except_trap");
+  const auto* const text = shell_symbol<const char*>("the_printed_command_except_trap");
   return text == nullptr || *text == nullptr ? "" : *text;
 }
 
