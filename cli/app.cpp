@@ -38,6 +38,7 @@
 #include "cli/sim/site_export.hpp"
 #include "cli/sim/tune.hpp"
 #include "cli/slurm/check.hpp"
+#include "cli/slurm/rehearse.hpp"
 #include "cli/slurm/slurm_job.hpp"
 #include "cli/slurm/slurm_step.hpp"
 #include "core/build_info.hpp"
@@ -163,6 +164,7 @@ int run_app(int argc, char** argv) {
   add_doctor_command(root, context);
   add_manual_commands(root, context);
   add_check_command(root, context);
+  add_rehearse_command(root, context);
   add_slurm_job_command(root, context);
   add_slurm_step_command(root, context);
   root.footer(

@@ -70,6 +70,9 @@ struct TaskLimits {
   friend bool operator==(const TaskLimits&, const TaskLimits&) = default;
 };
 
+/// How much of each log of a native replica is compared. Its user gets all of it.
+inline constexpr std::uint64_t native_log_bytes = std::uint64_t{16} << 20;
+
 /// What a native replica needs besides.
 struct NativeTask {
   isolation::native::View view;

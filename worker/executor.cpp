@@ -217,7 +217,9 @@ class Executor {
 
   Ending run_native() {
     const std::string work = folder_.file("work");
-    auto ran = run_native_replica(task_, folder_, work, cancellation_.descriptor());
+    const auto job = this_replica_job();
+    if (!job) return failure_of_node(job.error());
+    auto ran = run_native_replica(task_, folder_, work, cancellation_.descriptor(), *job);
     if (auto* const failure = std::get_if<protocol::ReplicaFailure>(&ran)) {
       return cancellation_.within({}) ? failure_by_cancellation() : std::move(*failure);
     }

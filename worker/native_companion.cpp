@@ -135,6 +135,7 @@ void accompany_script(const NativeRun& run, pid_t script, int end_fd) {
 }
 
 core::Result<void> abandon_run(const NativeRun& run) {
+  if (run.job.variables.empty()) return {};
   // Without --ctld, slurmstepd starts its watch for unkillable steps. Before Slurm 25.05.1 that
   // drains the node if the step ends at the same moment, as these steps often do.
   const auto ended = run_slurm_commands(run, R"(

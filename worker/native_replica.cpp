@@ -418,10 +418,8 @@ class NativeReplica {
 
 std::variant<isolation::SandboxedRun, protocol::ReplicaFailure> run_native_replica(
     const protocol::ReplicaTask& task, const ReplicaFolder& folder, const std::string& outputs,
-    int cancel_fd) {
-  auto job = this_replica_job();
-  if (!job) return failure_of_node(job.error());
-  return NativeReplica(task, folder, std::move(*job)).run(outputs, cancel_fd);
+    int cancel_fd, ReplicaJob job) {
+  return NativeReplica(task, folder, std::move(job)).run(outputs, cancel_fd);
 }
 
 }  // namespace nexa::worker

@@ -31,6 +31,7 @@
 #include "isolation/native/records.hpp"
 #include "isolation/readings/recording.hpp"
 #include "isolation/sandbox/job_defaults.hpp"
+#include "isolation/sandbox/private_mounts.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/output_paths.hpp"
 #include "worker/task_prolog.hpp"
@@ -153,6 +154,9 @@ class NativeScript {
     // A replica that cannot start must not count as a result.
     if (run_.view.is_check() && ::access(run_.task.command.front().c_str(), X_OK) != 0)
       return base::system_error("run a script in", run_.view.store, errno);
+    if (const auto& shown = run_.job.shown_as;
+        shown && !isolation::enter_user_namespace(shown->uid, shown->gid))
+      return base::system_error("create", "a user namespace", errno);
     apply_limits(variables);
     execute(variables);
   }

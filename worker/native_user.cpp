@@ -20,6 +20,7 @@
 #include "base/os/subprocess.hpp"
 #include "base/text/name_list.hpp"
 #include "core/model/gpu_variables.hpp"
+#include "isolation/native/acting_as.hpp"
 #include "isolation/native/records.hpp"
 
 namespace nexa::worker {
@@ -122,7 +123,7 @@ Result<ReplicaJob> this_replica_job() {
 }
 
 Result<void> become(const isolation::native::JobUser& user) {
-  const bool is_done = ::setgroups(user.groups.size(), user.groups.data()) == 0 &&
+  const bool is_done = isolation::native::take_groups(user.groups) &&
                        ::setresgid(user.gid, user.gid, user.gid) == 0 &&
                        ::setresuid(user.uid, user.uid, user.uid) == 0;
   return is_done ? Result<void>() : base::system_error("become", "the job's user", errno);

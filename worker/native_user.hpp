@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,12 +18,14 @@ using Variables = std::map<std::string, std::string>;
 
 /// The Slurm job in which this process runs, as the SPANK plugin has described it.
 struct ReplicaJob {
-  isolation::native::JobUser user;
-  std::string user_name;
-  std::string home;
-  std::string scratch;
-  std::string task_prolog;  ///< empty if the site has none
-  Variables variables;
+  isolation::native::JobUser user{};
+  std::string user_name{};
+  std::string home{};
+  std::string scratch{};
+  std::string task_prolog{};  ///< empty if the site has none
+  Variables variables{};      ///< empty in a rehearsal
+  /// In a rehearsal, where `user` is the root of a user namespace: who the script seems to be.
+  std::optional<isolation::native::JobUser> shown_as{};
 
   /// Of its allocation; `own` is that of this node.
   [[nodiscard]] std::vector<std::string> node_names(const std::string& own) const;

@@ -19,8 +19,8 @@ struct Audience {
 
 std::array<Audience, 4> audiences() {
   return {{{"For researchers",
-            {"check", "run", "submit", "queue", "explain", "wait", "cancel", "job", "result",
-             "attest", "credit", "dispute", "dashboard"}},
+            {"check", "rehearse", "run", "submit", "queue", "explain", "wait", "cancel", "job",
+             "result", "attest", "credit", "dispute", "dashboard"}},
            {"For contributors of machines", {"agent"}},
            {"For administrators",
             {"cluster", "doctor", "node", "token", "backup", "key", "ledger", "schema"}},

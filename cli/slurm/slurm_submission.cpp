@@ -234,6 +234,13 @@ SlurmJob this_job(const std::vector<std::string>& words) {
   return job;
 }
 
+Result<core::JobDescription> description_of(const SlurmJob& job) {
+  base::Diagnostics diagnostics;
+  auto file = decoded_file_of(job, diagnostics);
+  if (!file) return file.error();
+  return std::move(file->job);
+}
+
 Result<VerifiedJob> find_verified_job(protocol::Client& client, const SlurmJob& job) {
   const auto found = client.call("job.find", Answered{{"batch_job", batch_job_of(job)}});
   if (!found) return found.error();

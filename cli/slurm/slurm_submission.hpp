@@ -21,6 +21,9 @@ core::Result<std::string> ask_squeue(const SlurmJob& job, std::vector<std::strin
 /// The job in which this process runs. `words` are its script and the arguments of that.
 SlurmJob this_job(const std::vector<std::string>& words);
 
+/// What nexad would be asked to run. Errors: those of `job_file_of`, and of its options.
+core::Result<core::JobDescription> description_of(const SlurmJob& job);
+
 /// The job of nexad that stands for one of Slurm.
 struct VerifiedJob {
   std::uint32_t number = 0;

@@ -49,7 +49,7 @@ protocol::TaskLimits limits_of(const core::JobDescription& job) {
                               .files = job.resources.files};
   if (job.is_native()) {
     limits.disk_bytes = base::TreeLimits{}.bytes;  // the file systems are the limit
-    limits.log_bytes = native_log_bytes;
+    limits.log_bytes = protocol::native_log_bytes;
   }
   return limits;
 }

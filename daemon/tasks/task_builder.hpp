@@ -10,9 +10,6 @@
 
 namespace nexa::daemon {
 
-/// How much of each log of a native replica nexad keeps. Its user gets all of it.
-inline constexpr std::uint64_t native_log_bytes = std::uint64_t{16} << 20;
-
 /// None: the replica runs untouched.
 std::optional<isolation::readings::Mode> mode_of(const JobRecord& job,
                                                  const ReplicaRecord& replica);

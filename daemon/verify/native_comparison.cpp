@@ -29,7 +29,7 @@ using verify::runs::ReplicaJudgement;
 namespace judge = verify::judge;
 
 std::string text_or_nothing(const std::string& path) {
-  return base::read_file(path, native_log_bytes).value_or(std::string());
+  return base::read_file(path, protocol::native_log_bytes).value_or(std::string());
 }
 
 NextExperiment experiment_for(judge::Mode mode) {
@@ -46,7 +46,7 @@ class NativeComparison {
       : examination_(examination),
         examined_(examined),
         own_(examination.earlier.size()),
-        rules_{workplace_of(examination), examination.outputs, native_log_bytes,
+        rules_{workplace_of(examination), examination.outputs, protocol::native_log_bytes,
                text_or_nothing(examination.script), examination.has_several_tasks} {
     rules_.workplace.scratch += "/judged";
     for (const EarlierResult& earlier : examination.earlier)
@@ -54,7 +54,7 @@ class NativeComparison {
     add_run(core::ReplicaId{examination.invocation.replica}, examination.folder, examination.run);
     std::ranges::sort(experiments_, {}, [this](std::size_t run) { return replicas_[run]; });
     rules_.remembered = judge::lessons_for(
-        read_checked_file(examination.lessons, native_log_bytes).value_or(""), sources_);
+        read_checked_file(examination.lessons, protocol::native_log_bytes).value_or(""), sources_);
   }
 
   Result<void> run() {

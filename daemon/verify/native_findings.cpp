@@ -58,7 +58,7 @@ Json printed_differences(const std::string& first, const std::string& second) {
   }
   return {{"differing_lines", differing},
           {"order_differs", order_differs},
-          {"truncated", std::max(first.size(), second.size()) >= native_log_bytes},
+          {"truncated", std::max(first.size(), second.size()) >= protocol::native_log_bytes},
           {"lines", std::move(lines)}};
 }
 

@@ -120,7 +120,7 @@ bool differs_only_in_print(const Examined& examined, const EarlierResult& earlie
 
 Json printed_against(const Examination& examination, const EarlierResult& earlier) {
   const auto log_in = [](const std::string& place) {
-    return base::read_file(place + "/stdout", native_log_bytes).value_or(std::string());
+    return base::read_file(place + "/stdout", protocol::native_log_bytes).value_or(std::string());
   };
   Json printed = printed_differences(log_in(earlier.folder), log_in(examination.folder));
   printed["replicas"] = {earlier.replica.value, examination.invocation.replica};

@@ -1,6 +1,8 @@
 #include "formats/job/sbatch_outputs.hpp"
 
 #include <algorithm>
+#include <cctype>
+#include <ranges>
 
 namespace nexa::formats::job {
 namespace {
@@ -32,7 +34,57 @@ std::map<std::string, std::string> print_commands_of(const JobVariables& variabl
   return commands;
 }
 
+/// As sbatch reads them: a backslash is dropped between quotes too, and `#` starts a comment.
+std::vector<std::string> words_of_directive(std::string_view line) {
+  std::vector<std::string> words(1);
+  char quote = '\0';
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    const char c = line[at];
+    if (c == '\\') {
+      words.back() += line.substr(++at, 1);
+    } else if (quote == '\0' ? c == '"' || c == '\'' : c == quote) {
+      quote = quote == '\0' ? c : '\0';
+    } else if (quote == '\0' && c == '#') {
+      break;
+    } else if (quote != '\0' || std::isspace(static_cast<unsigned char>(c)) == 0) {
+      words.back() += c;
+    } else if (!words.back().empty()) {
+      words.emplace_back();
+    }
+  }
+  return words;
+}
+
 }  // namespace
+
+JobVariables wishes_in_script(std::string_view script) {
+  constexpr std::string_view directive = "#SBATCH";
+  constexpr std::string_view option = "--nexa-";
+  std::vector<std::string> words;
+  for (const auto part : script | std::views::split('\n')) {
+    const std::string_view line(part);
+    const std::size_t first = line.find_first_not_of(" \t\r");
+    if (first != std::string_view::npos && line[first] != '#') break;
+    if (line.starts_with(directive))
+      words.append_range(words_of_directive(line.substr(directive.size())));
+  }
+  std::erase(words, "");
+  JobVariables wishes;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    if (!word.starts_with(option)) continue;
+    const std::size_t equals = std::min(word.find('='), word.size());
+    std::string name = wish_prefix;
+    for (const char c : word.substr(option.size(), equals - option.size()))
+      name += c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    if (equals != word.size()) {
+      wishes[name] = word.substr(equals + 1);
+    } else if (word != "--nexa-check" && i + 1 < words.size()) {
+      wishes[name] = words[++i];
+    }
+  }
+  return wishes;
+}
 
 std::string sbatch_wish(const JobVariables& variables, const std::string& name) {
   const auto found = variables.find(wish_prefix + name);

@@ -56,6 +56,10 @@ std::string scratch_name(const std::string& config, const std::string& node, std
   return node + '-' + std::to_string(job) + '-' + std::to_string(user) + '-' + short_hash(config);
 }
 
+std::string scratch_parent_in(const std::string& temporary, const std::string& scratch) {
+  return temporary + '/' + (scratch.starts_with(stages_name) ? scratch : ".nexapod-replicas");
+}
+
 ScratchOwner owner_of_scratch(const std::string& scratch) {
   std::vector<std::string> parts;
   std::istringstream name(scratch);
@@ -93,7 +97,7 @@ void remove_store(const std::string& store) {
 void remove_scratch(const std::string& scratch) {
   std::vector<std::string> parents{store_parent};
   for (const std::string path : temporary_directories)
-    parents.push_back(path + '/' + std::string(scratch_parent));
+    parents.push_back(scratch_parent_in(path, scratch));
   for (const std::string& path : parents) {
     const auto parent = open_handle(path);
     if (!parent || parent->status.st_uid != 0 || !S_ISDIR(parent->status.st_mode)) continue;

@@ -13,8 +13,6 @@
 
 namespace nexa::isolation::native {
 
-/// Holds the private directories, in each of `temporary_directories`.
-inline constexpr std::string_view scratch_parent = ".nexapod-replicas";
 inline constexpr const char* local_store_disk = "/var/tmp";
 
 std::string short_hash(const std::string& text);
@@ -23,6 +21,10 @@ std::string short_hash(const std::string& text);
 /// clusters that share a machine.
 std::string scratch_name(const std::string& config, const std::string& node, std::uint32_t job,
                          uid_t user);
+
+/// What holds the private directories of that name in one of `temporary_directories`. A rehearsal
+/// cannot use root's, and so has a name that starts with `stages_name`.
+std::string scratch_parent_in(const std::string& temporary, const std::string& scratch);
 
 struct ScratchOwner {
   std::string job;

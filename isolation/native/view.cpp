@@ -114,7 +114,7 @@ class ViewBuilder {
   Result<void> prepare_temporary(const std::string& path, const std::string& scratch) {
     auto real = open_handle(path);
     if (!real || !S_ISDIR(real->status.st_mode)) return {};  // such as a link to another of them
-    const std::string parent = path + '/' + std::string(scratch_parent);
+    const std::string parent = scratch_parent_in(path, scratch);
     if (auto made = directory_of_root(parent, S_IRWXU); !made) return made.error();
     if (auto made = directory_of_root(parent + '/' + scratch, S_IRWXU); !made) return made.error();
     // A script that starts again in a wider view must not find the files of its last run.

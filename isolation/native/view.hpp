@@ -70,7 +70,7 @@ std::optional<View> parse_view(std::string_view text);
 struct JobUser {
   uid_t uid = 0;
   gid_t gid = 0;
-  std::vector<gid_t> groups;
+  std::vector<gid_t> groups{};
 };
 
 /// Moves the calling thread, which must be root's, into a new mount namespace. There the replica's

@@ -1,6 +1,12 @@
 #pragma once
 
+#include <sys/types.h>
+
 namespace nexa::isolation {
+
+/// Moves this single-threaded process into a new user namespace, in which its user and group have
+/// these numbers, and into the `further` namespaces. False with errno.
+bool enter_user_namespace(uid_t user, gid_t group, int further = 0);
 
 /// Moves this single-threaded process into a mount namespace of its own, from which no mount
 /// propagates. Unless it is root, it also enters a user namespace, with the same user and group.

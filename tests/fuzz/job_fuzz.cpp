@@ -11,6 +11,7 @@
 #include "formats/job/job_file.hpp"
 #include "formats/job/job_source.hpp"
 #include "formats/job/rules.hpp"
+#include "formats/job/sbatch_outputs.hpp"
 
 namespace {
 
@@ -60,6 +61,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto source =
       std::make_shared<const base::Source>("fuzz.yaml", std::string(data, data + size));
+  for (const auto& wish : formats::job::wishes_in_script(source->text()))
+    require(wish.first.starts_with(formats::job::wish_prefix));
   base::Diagnostics diagnostics;
   const auto file = formats::decode_job(source, diagnostics);
   require(diagnostics.ok() == file.has_value());

@@ -1,7 +1,6 @@
 #include "isolation/native/monitor/monitor.hpp"
 
 #include <fcntl.h>
-#include <grp.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
@@ -172,8 +171,7 @@ constexpr char without_landlock = 'L';
   // Slurm waits until all copies of a task's pipes are closed.
   const bool is_ready = ::setsid() >= 0 && ::dup2(socket, 0) == 0 &&
                         ::syscall(SYS_close_range, 1U, ~0U, 0U) == 0 && ::chdir("/") == 0 &&
-                        ::setgroups(user.groups.size(), user.groups.data()) == 0 &&
-                        ::setresgid(user.gid, user.gid, user.gid) == 0;
+                        take_groups(user.groups) && ::setresgid(user.gid, user.gid, user.gid) == 0;
   try {
     auto received = is_ready ? base::receive_descriptors(0) : base::DescriptorMessage();
     std::vector<base::FileDescriptor>& files = received.files;
