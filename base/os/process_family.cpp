@@ -193,14 +193,8 @@ std::vector<Descendant> descendants() {
     if (!process.name.ends_with('\n')) return;
     process.name.pop_back();
     constexpr int session_field = 6;
-    constexpr int flags_field = 9;
-    constexpr std::uint64_t forked_without_exec = 0x40;
     const std::string text = proc_text(folder + "/stat");
     process.is_detached = number_at(text, session_field) != static_cast<std::uint64_t>(::getsid(0));
-    process.is_fork = (number_at(text, flags_field) & forked_without_exec) != 0;
-    std::vector<pid_t> children;
-    add_children(folder, children);
-    process.has_children = !children.empty();
     each_entry(folder + "/fd", [&](const std::string& link) {
       struct stat status {};  // the link's permissions show how the file is open
       std::error_code gone;

@@ -31,8 +31,6 @@ struct Descendant {
   std::string name;                        ///< as `ps -o comm` has it
   std::vector<std::string> written_files;  ///< that it has open for writing
   bool is_detached = false;                ///< it has left this process's session, as a daemon does
-  bool is_fork = false;                    ///< it has run no program of its own, like a subshell
-  bool has_children = false;
 };
 
 /// Those of this process.

@@ -347,7 +347,7 @@ ProcessLimits process_limits_of(const JobSandboxLimits& limits) {
           // More than fits, so that a write beyond the limit leaves the disk full.
           .file_bytes = limits.disk_bytes + (std::uint64_t{64} << 10),
           .open_files = limits.open_files,
-          .processes = limits.processes};
+          .processes = rlim_t{limits.processes} + 1};  // for nexa-init
 }
 
 struct Prepared {

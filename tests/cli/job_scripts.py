@@ -136,11 +136,12 @@ class Pipes(ScriptTest):
     def test_echo_expands_no_backslash_of_a_value(self):
         value = r'@II\tI\\c{"a":"\n"}'
         script = ('exec > out; echo "$v"; echo $v; echo "\\"$v\\""; echo "$(printf \'%s\\n\' "$v")"'
-                  '; echo "a\\tb"; sh -c \'echo "a\\tb"\'')
+                  '; echo -E "$v"; echo -e "a\\tb"; sh -c \'echo "a\\tb"\'')
         lines = (self.result(script, environment={"v": value}) / "out").read_text().splitlines()
-        self.assertEqual(lines, [value, value, f'"{value}"', value, lines[-1], lines[-1]])
+        self.assertEqual(lines, [value, value, f'"{value}"', value, value, "a\tb", lines[-1]])
         if lines[-1] == "a\tb":
-            for script in ('echo "1\\t$v" > out', "echo '\\begin{table}' > out"):
+            for script in ('echo "1\\t$v" > out', "echo '\\begin{table}' > out",
+                           "echo '\\toprule' > out"):
                 self.assertIn("use printf", self.failure(script, environment={"v": value}))
 
     def test_an_early_reader_skips_no_command_of_a_loop_or_group(self):
@@ -197,8 +198,8 @@ class BackgroundProcesses(ScriptTest):
                   " timeout 7 md5sum /dev/zero || echo done >> out) &")
         self.assertEqual((self.result(script) / "out").read_text().split(), [*"1234", "done"])
 
-    def test_idle_helpers_are_killed(self):
-        script = ("sleep 99 | cat > other & setsid sh -c 'while date; do sleep 0.5; done' > log &\n"
+    def test_idle_daemons_are_killed(self):
+        script = ("setsid sh -c 'while date; do sleep 0.5; done' > log &\n"
                   "while sleep 99; do :; done & kill $!; echo 1 > out")
         result = self.result(script, outputs=["out", {"path": "log", "compare": False}])
         self.assertEqual((result / "out").read_text(), "1\n")
@@ -208,12 +209,21 @@ class BackgroundProcesses(ScriptTest):
         self.assertRegex(self.failure(script), "'out/rows' was still being written .*sleep")
 
     def test_commands_that_have_not_run_fail_the_job(self):
-        for script in ("(sleep 99; echo 2 >> out) &", "sh -c 'sleep 99; echo 2 >> out' &"):
+        for script in ("(sleep 99; echo 2 >> out) &", "sh -c 'sleep 99; echo 2 >> out' &",
+                       "perl -e 'sleep 99; open F, \">>out\"' &"):
             with self.subTest(script):
                 self.assertIn("had not finished", self.failure(f"echo 1 > out; {script}"))
 
     def test_a_failed_script_waits_for_nothing(self):
         self.assertIn("exited with status 3", self.failure("md5sum /dev/zero > out & exit 3"))
+
+
+class Processes(ScriptTest):
+    def test_a_command_with_one_process_runs_and_has_its_own_status(self):
+        for command, state in (("true", "accepted"), ("false", "failed")):
+            job = self.submit(json.dumps({"name": "job", "command": [command], "outputs": [],
+                                          "resources": {"processes": 1}}))
+            self.assertEqual(self.wait_for([job])[job], state)
 
 
 class LinksUnderPatterns(ScriptTest):

@@ -65,8 +65,8 @@ class Children {
   pid_t reap(int options) {
     int status = 0;
     const pid_t child = ::waitpid(-1, &status, options);
-    if (child == command_ && !status_) status_ = status;
     if (child <= 0) return child;
+    if (child == command_ && !status_) status_ = status;
     take_handovers();
     const auto line = lines_.extract(child);
     const int code = pipes::exit_code_of(status);
@@ -127,7 +127,10 @@ int run(std::span<char*> words) {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t command = ::fork();
   if (command == 0) become(&end[1], before);
-  if (command < 0) std::perror("fork");
+  if (command < 0) {
+    std::perror("fork");
+    return 1;
+  }
   Children children(command);
   if (const int status = children.wait_for_command(); status != 0) return end_like(status);
   RemainingWork work({words.begin(), end});

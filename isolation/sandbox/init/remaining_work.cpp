@@ -28,10 +28,9 @@ std::string names_of(const std::vector<base::Descendant>& processes) {
   return text;
 }
 
-/// As a loop or a list of commands has, which may sleep now and write later.
+/// Any process may sleep now and write later. Only a daemon says that nobody should wait for it.
 bool has_more_to_run(const base::Descendant& process) {
-  return (process.is_fork || process.has_children) && !process.is_detached &&
-         process.name != pipes::helper_name;
+  return !process.is_detached && process.name != pipes::helper_name;
 }
 
 /// Unlike the modification time, no program can set it.
@@ -89,7 +88,7 @@ bool RemainingWork::stop() {
   ::dprintf(STDERR_FILENO,
             is_cut_short
                 ? "background commands had not finished (%s): wait for them, or kill them\n"
-                : "killed idle background processes: %s\n",
+                : "killed idle daemons: %s\n",
             names_of(processes).c_str());
   return !is_cut_short;
 }

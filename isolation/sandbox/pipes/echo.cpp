@@ -1,5 +1,6 @@
-// Where /bin/sh is dash, `echo "a\tb"` prints a tab. But a backslash in `echo "$line"` is data, as
-// in FASTQ or JSON, and bash's option `xpg_echo` cannot tell the two apart.
+// `echo "a\tb"` prints a tab in dash and a backslash in bash, and `echo '\toprule'` wants the
+// latter. So a script that was written for either shell must say what it means. A backslash in
+// `echo "$line"` is data, as in FASTQ or JSON.
 
 #include <unistd.h>
 
@@ -37,17 +38,13 @@ int escapes_in_command(const char* text) {
   return count;
 }
 
-/// Whether they have only the `written` escapes, and only tabs, line breaks and octal numbers.
-/// Others are more often text, such as LaTeX's `\begin`.
-bool has_plain_escapes(const Words* words, int written) {
+bool has_escape(const Words* words) {
   for (; words != nullptr; words = words->next) {
     for (const char* at = *words->word; *at != '\0'; ++at) {
-      if (starts_escape(*words->word, at) &&
-          (--written < 0 || std::strchr("tn0", at[1]) == nullptr))
-        return false;
+      if (starts_escape(*words->word, at)) return true;
     }
   }
-  return true;
+  return false;
 }
 
 bool has_escape_option(const Words* words) {
@@ -59,23 +56,18 @@ bool has_escape_option(const Words* words) {
   return false;
 }
 
-int echo_written_escapes(const Words* words) {
-  const int written = escapes_in_command(current_command());
-  if (written == 0 || *expands_escapes != 0 || has_escape_option(words)) return real_echo(words);
-  if (!has_plain_escapes(words, written)) {
-    ::dprintf(STDERR_FILENO,
-              "use printf, echo -e or echo -E, since a backslash may be text or an escape in: %s\n",
-              current_command());
-    return 1;
-  }
-  *expands_escapes = 1;
-  const int status = real_echo(words);
-  *expands_escapes = 0;
-  return status;
+int echo_unless_ambiguous(const Words* words) {
+  if (*expands_escapes != 0 || has_escape_option(words) || !has_escape(words) ||
+      escapes_in_command(current_command()) == 0)
+    return real_echo(words);
+  ::dprintf(STDERR_FILENO,
+            "use printf, echo -e or echo -E, since a backslash may be text or an escape in: %s\n",
+            current_command());
+  return 1;
 }
 
 }  // namespace
 
-NEXA_BUILTIN(echo, echo_written_escapes);
+NEXA_BUILTIN(echo, echo_unless_ambiguous);
 
 }  // namespace nexa::pipes
