@@ -31,16 +31,18 @@ constexpr std::size_t digits_of_folder = 2;
 // Files grow here until they are whole; on the same file system, so that a rename suffices.
 constexpr const char* growing_folder = "/partial";
 
-/// Makes a folder, which only its owner may write to, where it is missing.
-Result<void> make_cache_folder(const std::string& path) {
-  if (::mkdir(path.c_str(), 0755) == 0 || errno == EEXIST) return {};
-  return system_error("create directory", path, errno);
-}
-
 /// Puts what a folder lists on disk, as far as its file system can do that.
 void sync_cache_folder(const std::string& path) {
   const FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (folder.is_open()) ::fsync(folder.get());
+}
+
+/// Makes a folder, which only its owner may write to, where it is missing.
+Result<void> make_cache_folder(const std::string& path) {
+  if (::mkdir(path.c_str(), 0755) != 0)
+    return errno == EEXIST ? Result<void>() : system_error("create directory", path, errno);
+  sync_cache_folder(path + "/..");
+  return {};
 }
 
 bool is_cached_file(const struct stat& status) {
@@ -138,6 +140,9 @@ Result<bool> ContentCache::verify(const Digest& digest) const {
   const std::string path = cached_path(folder_, digest);
   const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!file.is_open() && errno == ENOENT) return false;
+  // A lack of descriptors or memory says nothing about the file.
+  if (!file.is_open() && errno != ELOOP && errno != EACCES && errno != EIO)
+    return system_error("open", path, errno);
   struct stat status {};
   if (file.is_open() && ::fstat(file.get(), &status) == 0 && is_cached_file(status)) {
     const Result<Digest> found = sha256_file(path);
