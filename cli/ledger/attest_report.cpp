@@ -132,6 +132,14 @@ AttestConclusion conclusion_of(const AttestReport& report) {
                         to_text(verdict.canonical), verify::assurance_text(proven),
                         is_alone ? fmt::format("     = help: {}\n", verify::comparison_hint) : "")};
   }
+  if (!found.uncompared_files.empty()) {
+    const std::string reason =
+        base::plain_line(fmt::format("'{}' was not compared", found.uncompared_files.front()));
+    return {"unverified",
+            exit_impossible,
+            {.reason = reason},
+            fmt::format("the evidence is intact, but {}, so it is unverified\n", reason)};
+  }
   if (was_replaced(found) && !report.has_files) {
     return {"replaced",
             exit_impossible,

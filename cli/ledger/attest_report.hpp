@@ -21,7 +21,7 @@ struct AttestReport {
 
 /// All that the report may claim. The text, the JSON and the exit status only repeat it.
 struct AttestConclusion {
-  const char* word;  ///< `verified`, `unverified`, `replaced`, `wrong` or `invalid`
+  const char* word;  ///< `verified`, `partly`, `unverified`, `replaced`, `wrong` or `invalid`
   ExitCode exit_code;
   core::Assurance assurance;
   std::string text;  ///< the last lines for a person

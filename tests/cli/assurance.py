@@ -113,6 +113,16 @@ validation: {policy: adaptive, target_nresults: 1, trusted_tier: hpc, newcomer_r
         self.check_surfaces("unverified", redundancy={"policy": "fixed"},
                             outputs=[{"path": "out.txt", "compare": False}])
 
+    def test_a_given_file_that_was_excluded_is_not_verified(self):
+        job = self.decided("--compare", script="echo 1 > out.txt; head -c9 /dev/urandom > own",
+                           outputs=["out.txt", {"path": "own", "compare": False}])
+        self.succeeds("job", "result", job, "--output", "result")
+        words = self.archive(job)[0]
+        self.succeeds(*words, "--artifact", "result/out.txt")
+        done = self.nexa(*words, "--artifact", "result/own", "--json")
+        self.assertEqual((done.returncode, json.loads(done.stdout)["conclusion"]),
+                         (3, "unverified"))
+
     def test_a_comparison_can_be_demanded(self):
         self.check_surfaces("compared", "--compare")
 

@@ -70,6 +70,8 @@ struct BundleReport {
   std::uint32_t quorum = 0;
   /// A superseded verdict in the bundle has other files.
   bool has_replaced_verdict = false;
+  /// The given files that the job has excluded, and for which only one node vouches.
+  std::vector<std::string> uncompared_files{};
   std::vector<BundleFailure> failures;
   std::vector<std::string> notes;  ///< what was not looked at, or does no harm
 

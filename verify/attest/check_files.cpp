@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "formats/job/output_patterns.hpp"
 #include "verify/attest/check_parts.hpp"
 
 namespace nexa::verify {
@@ -28,6 +29,7 @@ class FileCheck {
     const OutputFile* output = output_of(file);
     if (output == nullptr) return;
     seen_.insert(output->name);
+    if (is_uncompared(*output)) report_.uncompared_files.push_back(output->name);
     if (output->sha256 == file.sha256) return;
     fail("'" + file.path + "' does not match the attested digest",
          "its SHA-256 is " + to_hex(file.sha256) + ", but the digest of '" + output->name +
@@ -45,6 +47,24 @@ class FileCheck {
   void fail(std::string message, std::string hint) {
     report_.failures.push_back(
         {.check = "file", .line = 0, .message = std::move(message), .hint = std::move(hint)});
+  }
+
+  [[nodiscard]] bool is_uncompared(const OutputFile& output) const {
+    if (!report_.verdict) return false;
+    const JobVerdict& verdict = report_.verdict->verdict;
+    std::vector<core::JobOutput> excluded;
+    for (const UnverifiedPart& part : verdict.unverified) {
+      const core::JobOutput rule{.path = part.path, .compare = false};
+      // A native replica attests only what is compared.
+      if (part.part == formats::job::unverified_part(rule) && part.path != ".")
+        excluded.push_back(rule);
+    }
+    const auto vouches = [&](const CheckedAttestation& each) {
+      return std::ranges::contains(verdict.valid, each.attestation.invocation) &&
+             std::ranges::contains(each.attestation.outputs, output);
+    };
+    return formats::job::output_for(excluded, output.name) &&
+           std::ranges::count_if(report_.attestations, vouches) < 2;
   }
 
   /// The output of the file's name, or else the one whose name is the longest end of its path.
