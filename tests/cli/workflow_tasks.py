@@ -207,8 +207,10 @@ class PythonClient(ApiTest):
         (job,) = client.submit({"name": "a", **step(script)})
         client.wait(job)
         self.write("out/r/b.partial", "mine")
+        self.assertRaises(FileExistsError, client.download, job, out)
+        self.assertEqual([path.read_text() for path in (out / "r").iterdir()], ["mine"])
         with self.assertWarnsRegex(UserWarning, "replaces a file"):
-            client.download(job, out)
+            client.download(job, out, replace=True)
         client.download(job, out)
         self.assertEqual({path.name: path.read_text() for path in (out / "r").iterdir()},
                          {"a": "1\n", "b": "2\n", "b.partial": "1\n"})

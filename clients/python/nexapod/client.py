@@ -98,6 +98,14 @@ def _check_is_local(directory: str | Path) -> None:
         raise ValueError("download() writes to a directory; export() writes to S3")
 
 
+def _check_is_free(path: Path, entry: Document) -> None:
+    if path.is_symlink() or not path.is_file():
+        return
+    with path.open("rb") as file:
+        if sha256_of(file) != entry.get("sha256"):
+            raise FileExistsError(f"'{path}' has other content; pass replace=True to overwrite it")
+
+
 def _write_link(path: Path, target: str, root: Path) -> None:
     if not (path.parent / target).resolve().is_relative_to(root):
         raise ValueError(f"the link '{path}' leads outside {root}")
@@ -203,7 +211,8 @@ class Client:
         array, _, part = str(tasks).partition("_")
         claim_directory(Path(directory), table if part in ("", "all") else self._table(array),
                         table, self._holds_result)
-        return {one["index"]: self.download(one["job"], Path(directory, one["directory"]), files)
+        return {one["index"]: self.download(one["job"], Path(directory, one["directory"]), files,
+                                            replace=True)
                 if one["state"] == "accepted" else None for one in table.tasks}
 
     def _holds_result(self, directory: Path, job: int) -> bool:
@@ -333,16 +342,20 @@ class Client:
                          found.get("partial", False), "replaced_us" in shown)
 
     def download(self, job: int, directory: str | Path, files: Sequence[str] = (),
-                 replica: int | None = None) -> list[Path]:
+                 replica: int | None = None, replace: bool = False) -> list[Path]:
         """Writes the accepted result, checks its digests, and returns its regular files.
         `assurance` says whether that result is verified. `files` names the outputs to write, by
-        default all. `replica` takes that replica's files, unverified, also of a failed job."""
+        default all. `replica` takes that replica's files, unverified, also of a failed job.
+        Unless it may `replace` files with other content, it raises `FileExistsError` first."""
         result = self.request("GET", f"/jobs/{job:d}/result", replica=replica)
         _check_is_local(directory)
         _pass_on_warnings(result, "a result: ")
         root = Path(directory).resolve()
         written = []
-        for entry in _entries_at(result["files"], [files] if isinstance(files, str) else files):
+        entries = list(_entries_at(result["files"], [files] if isinstance(files, str) else files))
+        for entry in () if replace else entries:
+            _check_is_free(root / entry["name"], entry)
+        for entry in entries:
             path = root / entry["name"]
             path = path.parent.resolve() / path.name
             if root not in path.parents or path.name == "..":
