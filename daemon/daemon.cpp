@@ -39,6 +39,8 @@ Result<std::unique_ptr<Daemon>> Daemon::open(const ClusterOptions& options, base
     core::Error error = store.error();
     if (error.code == core::ErrorCode::refused && error.where.file == state->ledger())
       error.hint += "; if the event log is up to date, " + remedy_for(StoredPart::ledger);
+    if (error.hint.empty() && error.where.file.starts_with(state->signed_memory() + '/'))
+      error.hint = remedy_for(StoredPart::keys);
     return error;
   }
   for (const std::string& left : entries_of_directory(state->scratch())) {

@@ -213,6 +213,14 @@ Result<PrivateDaemon> PrivateDaemon::join(const PrivateDaemonOptions& options) {
     error.hint = "specify a writable directory with --state";
     return error;
   }
+  // The lock is the first file that a command makes there.
+  if (!fs::is_empty(daemon.state_, failure) &&
+      !fs::exists(daemon.state_ + "/facts.jsonl", failure) &&
+      !fs::exists(protocol::joining_lock_of(daemon.state_), failure)) {
+    return make_error(ErrorCode::invalid_argument,
+                      "'" + state + "' is not empty, and is no state directory",
+                      "specify a new directory with --state");
+  }
   wait_until(longest_start, [&] {
     joined = daemon.try_to_join(options);
     if (!joined) daemon.users_lock_.reset(-1);

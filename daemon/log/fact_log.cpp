@@ -139,6 +139,11 @@ Result<void> read_closed(base::Storage& storage, const LogSegment& open, const T
   return segments ? read_closed(storage, *segments, take, from) : segments.error();
 }
 
+bool ends_before(base::StorageFile& file, std::uint64_t size) {
+  char last = 0;
+  return size != 0 && file.read(size - 1, {&last, 1}).value_or(1) == 0;
+}
+
 }  // namespace
 
 Result<FactLog> FactLog::open(base::Storage& storage, const std::string& path, const Take& take,
@@ -229,6 +234,7 @@ void FactLog::append(const RecordedFact& fact) {
 Result<void> FactLog::commit() {
   if (failure_) return *failure_;
   if (buffer_.empty()) return {};
+  if (ends_before(*file_, size_)) truncated_at_ = facts_;
   auto done = base::write_all(*file_, size_, buffer_);
   if (done) done = file_->sync();
   if (!done) {
@@ -240,18 +246,24 @@ Result<void> FactLog::commit() {
   }
   size_ += buffer_.size();
   buffer_.clear();
-  return write_again_if_deleted();
+  return write_again_if_unnamed();
 }
 
-Result<void> FactLog::write_again_if_deleted() {
+Result<void> FactLog::write_again_if_unnamed() {
   const auto named = storage_->open(segment_.path, base::Storage::Mode::read);
-  if (named || named.error().code != core::ErrorCode::not_found) return {};
+  if (named ? !ends_before(**named, size_) : named.error().code != core::ErrorCode::not_found)
+    return {};
+  const core::Error lost = core::make_error(
+      core::ErrorCode::conflict, "'" + segment_.path + "' was replaced while nexad was running");
   std::string events(size_, '\0');
   for (std::size_t at = 0; at < events.size();) {
     const auto count = file_->read(at, std::span(events).subspan(at));
-    if (!count || *count == 0) return *(failure_ = named.error());
+    if (!count || *count == 0) return *(failure_ = lost);
     at += *count;
   }
+  // Anything but an earlier copy may be the log of a nexad that has taken over.
+  if (named && !events.starts_with(base::read_all(*storage_, segment_.path, size_).value_or("?")))
+    return *(failure_ = lost);
   if (auto done = replace_file(events); !done) return *(failure_ = done.error());
   return {};
 }

@@ -60,6 +60,8 @@ class FactLog {
   [[nodiscard]] LogPosition position() const { return {size_, facts_ + 1}; }
   /// If not, `close_segment` must precede the first new event.
   [[nodiscard]] bool is_of_current_format() const { return segment_.has_checksums(); }
+  /// The events at the last commit that found the file truncated; zero if none has.
+  [[nodiscard]] std::uint64_t truncated_at() const { return truncated_at_; }
   /// Bytes of a last line that broke off, which were cut.
   [[nodiscard]] std::uint64_t torn_bytes() const { return torn_bytes_; }
 
@@ -67,8 +69,8 @@ class FactLog {
   FactLog(base::Storage& storage, LogSegment segment, std::unique_ptr<base::StorageFile> file)
       : storage_(&storage), segment_(std::move(segment)), file_(std::move(file)) {}
   core::Result<void> replace_file(const std::string& text);
-  /// The open descriptor then holds the only copy.
-  core::Result<void> write_again_if_deleted();
+  /// If the file was deleted or replaced by a copy, the open descriptor holds the only whole one.
+  core::Result<void> write_again_if_unnamed();
 
   base::Storage* storage_;
   LogSegment segment_;
@@ -77,6 +79,7 @@ class FactLog {
   std::uint64_t size_ = 0;  ///< bytes that are committed
   std::uint64_t facts_ = 0;
   std::uint64_t torn_bytes_ = 0;
+  std::uint64_t truncated_at_ = 0;
   std::optional<core::Error> failure_;
 };
 

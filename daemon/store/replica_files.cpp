@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
@@ -14,6 +15,7 @@
 #include <utility>
 
 #include "base/os/storage.hpp"
+#include "core/bytes/hex.hpp"
 #include "daemon/store/checked_file.hpp"
 #include "protocol/replica_task.hpp"
 
@@ -88,6 +90,7 @@ ReplicaFiles::ReplicaFiles(const StateFolder& state, const JobRecord& job,
   if (job.purged && job.purged->outputs && job.purged->logs) return;
   if (replica.commitment) {
     last_record_ = "commit.json";
+    commitment_ = core::to_hex(*replica.commitment);
   } else if (replica.lost && replica.lost->ending == coordinator::ReplicaEnding::error &&
              protocol::is_failure_of_job(replica.lost->how)) {
     last_record_ = "failed.json";
@@ -144,6 +147,14 @@ Result<ReplicaSeal> ReplicaFiles::seal() const {
   const auto bytes = parse_checked_text(**text, seal_file);
   auto parsed = bytes ? parse_seal(*bytes, seal_file) : bytes.error();
   if (!parsed) return damaged("the checksums");
+  if (commitment_.empty()) return parsed;
+  // Those of another replica match their own checksums too.
+  const auto record = open_unverified(last_record_);
+  if (!record) return record.error();
+  std::array<char, 4096> start{};
+  if (::pread(record->get(), start.data(), start.size() - 1, 0) < 0 ||
+      !std::string_view(start.data()).contains(commitment_))
+    return damaged("the files");
   return parsed;
 }
 

@@ -82,6 +82,7 @@ class ReplicaFiles {
   core::ReplicaAttempt key_;
   std::shared_ptr<DamageLog> damage_;
   std::string last_record_;  ///< that must exist according to the event log, if any
+  std::string commitment_;   ///< what that record must then hold, if anything
   std::string directory_;
   std::string pack_;
   std::string scratch_;

@@ -3,8 +3,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
+#include <filesystem>
 #include <utility>
 
 #include "base/crypto/key_file.hpp"
@@ -27,6 +29,32 @@ Result<void> check_privacy(const std::string& path) {
       "owner");
 }
 
+/// nexad deletes and replaces what it finds under its own names.
+Result<void> check_unused(const StateFolder& state) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  if (fs::exists(state.facts(), ignored) || fs::exists(state.path() + "/keys/nodes", ignored))
+    return {};
+  for (const std::string& path :
+       {state.acknowledged(), state.identity(),   state.clock_mark(),    state.upgrade_mark(),
+        state.leases(),       state.ledger(),     state.snapshot(),      state.history(),
+        state.attestations(), state.checkpoint(), state.signed_memory(), state.cache(),
+        state.images(),       state.archives(),   state.receiving(),     state.checks(),
+        state.uploads(),      state.lists(),      state.jobs(),          state.packs(),
+        state.environments(), state.scratch(),    state.staged(),        state.path() + "/log"}) {
+    const auto is_content = [](const fs::path& one) { return one.filename() != "lost+found"; };
+    if (fs::is_directory(path, ignored)
+            ? std::ranges::none_of(fs::directory_iterator(path, ignored), is_content)
+            : !fs::exists(path, ignored))
+      continue;
+    return core::make_error(core::ErrorCode::refused,
+                            "'" + state.path() + "' holds no cluster, so '" + path +
+                                "' is not nexad's, and would be deleted",
+                            "specify an empty directory with --state");
+  }
+  return {};
+}
+
 std::string sharded_name(core::JobId job) {
   constexpr std::uint32_t jobs_per_directory = 10'000;
   return '/' + std::to_string(job.value / jobs_per_directory) + '/' + std::to_string(job.value);
@@ -36,6 +64,7 @@ std::string sharded_name(core::JobId job) {
 
 Result<StateFolder> StateFolder::open(std::string path) {
   if (auto made = base::make_folder(path); !made) return made.error();
+  if (auto unused = check_unused(StateFolder(path)); !unused) return unused.error();
   if (auto ours = check_privacy(path); !ours) return ours.error();
   for (const char* const name : {"/keys", "/keys/nodes", "/cache", "/images", "/jobs", "/archives",
                                  "/signed", "/log", "/packed", "/scratch", "/environments"}) {

@@ -70,6 +70,7 @@ class StateFolder {
   [[nodiscard]] std::string pack(core::JobId job) const;
   [[nodiscard]] std::string environments() const { return path_ + "/environments"; }
   [[nodiscard]] std::string environment(core::JobId job) const;
+  [[nodiscard]] std::string staged() const { return path_ + "/staged"; }
   [[nodiscard]] std::string scratch() const { return path_ + "/scratch"; }
   [[nodiscard]] std::string replica(core::JobId job, core::ReplicaId replica,
                                     std::uint32_t attempt) const;

@@ -177,6 +177,7 @@ Result<void> StateStore::commit_events() {
   if (!log_->has_uncommitted()) return log_->commit();
   auto done = log_->commit();
   if (done) acknowledged_.write(log_->facts());
+  if (log_->truncated_at() == log_->facts()) damage_->suspect({StoredPart::event_log});
   return done;
 }
 
@@ -234,6 +235,8 @@ bool StateStore::is_compaction_due() const {
 
 bool StateStore::is_snapshot_due(core::Time now) const {
   const std::uint64_t events = log_->facts() - attempted_;
+  // The memory holds the only copy of what a truncation has cut off.
+  if (log_->truncated_at() > attempted_) return true;
   // One event is the wake-up that follows a snapshot.
   if (events > 1 && now - attempted_at_ >= snapshot_interval) return true;
   return is_compaction_due() &&

@@ -145,7 +145,7 @@ class PartVerifier {
 
   /// See `InputStaging`. Its lists also name outputs that stay with their jobs.
   void staged() {
-    for (const std::string& directory : entries_of_directory(state_.path() + "/staged")) {
+    for (const std::string& directory : entries_of_directory(state_.staged())) {
       const std::string list = directory + "/list.json";
       auto text = read_checked_file(list, std::size_t{16} << 20);
       const auto json = nlohmann::ordered_json::parse(text.value_or("{}"), nullptr, false);

@@ -101,7 +101,7 @@ Result<protocol::TaskInput> pack_input(const std::string& name,
 }  // namespace
 
 std::string InputStaging::root(const EventSink& events) {
-  return events.state().path() + "/staged";
+  return events.state().staged();
 }
 
 std::string InputStaging::directory_of(const EventSink& events, const JobRecord& job) {

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import shutil
 import subprocess
 import unittest
@@ -183,6 +184,40 @@ class Records(Damage):
         self.stop_daemon()
         self.start_daemon()
         self.assertEqual(self.wait_for([first, second]), {first: "accepted", second: "accepted"})
+
+    def test_work_outlasts_an_event_log_that_is_replaced_or_truncated_under_nexad(self):
+        log, jobs = self.state / "facts.jsonl", [self.finished()]
+        shutil.copy(log, self.folder / "copy")
+        (self.folder / "copy").replace(log)
+        jobs.append(self.finished())
+        self.kill_daemon()
+        self.start_daemon()
+        (self.state / "snapshot").unlink(missing_ok=True)
+        os.truncate(log, 3000)
+        jobs.append(self.finished())
+        wait_until(lambda: (self.state / "snapshot").exists())
+        wait_until(lambda: "facts.jsonl" in json.dumps(self.health()["storage"]))
+        self.kill_daemon()
+        self.start_daemon()
+        self.assertEqual(self.wait_for(jobs), dict.fromkeys(jobs, "accepted"))
+
+    def test_the_files_of_another_job_are_damage(self):
+        first, second = self.finished(), self.finished(EXACT.replace("echo read", "echo other"))
+        self.stop_daemon()
+        shutil.copytree(self.state / f"jobs/{second}", self.state / f"jobs/{first}",
+                        dirs_exist_ok=True)
+        self.start_daemon()
+        self.fails(2, "job", "log", first, says="damaged")
+
+    def test_a_directory_with_files_of_the_user_becomes_no_state_directory(self):
+        mine = self.write("project/scratch/data.csv", "mine")
+        (self.folder / "project").chmod(0o700)
+        self.fails(2, "run", self.write("job.yaml", EXACT), "--state", "project", says="not empty")
+        self.stop_daemon()
+        self.state = self.folder / "project"
+        with self.assertRaisesRegex(AssertionError, "scratch.* is not nexad's"):
+            self.start_daemon()
+        self.assertEqual([path for path in self.state.rglob("*") if path != mine.parent], [mine])
 
     def test_the_advice_for_a_truncated_ledger_and_a_damaged_key_works(self):
         job = self.finished()
