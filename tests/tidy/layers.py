@@ -93,7 +93,7 @@ LIBRARIES = [
      r"|spawn|malloc"
      r"|cpuid)\.h",
      HOSTS | {"tuner", "plugins"}),
-    (r"(sys|netinet|arpa|linux)/.+", HOSTS | {"tuner", "plugins"}),
+    (r"(sys|net|netinet|arpa|linux)/.+", HOSTS | {"tuner", "plugins"}),
 ]
 
 STANDARD = set("""
