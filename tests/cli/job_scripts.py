@@ -198,9 +198,10 @@ class BackgroundProcesses(ScriptTest):
                   " timeout 7 md5sum /dev/zero || echo done >> out) &")
         self.assertEqual((self.result(script) / "out").read_text().split(), [*"1234", "done"])
 
-    def test_idle_daemons_are_killed(self):
+    def test_idle_daemons_and_the_rest_of_a_killed_loop_are_killed(self):
         script = ("setsid sh -c 'while date; do sleep 0.5; done' > log &\n"
-                  "while sleep 99; do :; done & kill $!; echo 1 > out")
+                  "while sleep 99; do :; done & until pgrep -P $! sleep; do sleep 0.1; done\n"
+                  "kill $!; echo 1 > out")
         result = self.result(script, outputs=["out", {"path": "log", "compare": False}])
         self.assertEqual((result / "out").read_text(), "1\n")
 

@@ -28,9 +28,10 @@ std::string names_of(const std::vector<base::Descendant>& processes) {
   return text;
 }
 
-/// Any process may sleep now and write later. Only a daemon says that nobody should wait for it.
+/// A process may sleep now and write later, but a daemon says that nobody should wait for it. A
+/// loop that was killed leaves its `sleep` behind.
 bool has_more_to_run(const base::Descendant& process) {
-  return !process.is_detached && process.name != pipes::helper_name;
+  return !process.is_detached && process.name != pipes::helper_name && process.name != "sleep";
 }
 
 /// Unlike the modification time, no program can set it.
@@ -88,7 +89,7 @@ bool RemainingWork::stop() {
   ::dprintf(STDERR_FILENO,
             is_cut_short
                 ? "background commands had not finished (%s): wait for them, or kill them\n"
-                : "killed idle daemons: %s\n",
+                : "killed idle background processes: %s\n",
             names_of(processes).c_str());
   return !is_cut_short;
 }
