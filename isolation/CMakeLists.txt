@@ -9,7 +9,7 @@ add_library(nexa-readings MODULE ${sources})
 file(GLOB sources CONFIGURE_DEPENDS "sandbox/pipes/*.cpp")
 add_library(nexa-pipes MODULE ${sources})
 file(GLOB sources CONFIGURE_DEPENDS "sandbox/init/*.cpp")
-add_executable(nexa-init ${sources}
+add_executable(nexa-init ${sources} ../base/os/portable.cpp
   ../base/os/posix_file.cpp ../base/os/process_family.cpp ../formats/job/output_patterns.cpp)
 target_include_directories(nexa-init PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_options(nexa-init PRIVATE -Os -ffunction-sections -fdata-sections

@@ -315,11 +315,10 @@ class NativeReplica {
       if (!done) return done;
     }
     if (view_.has_snapshot && task_.script.empty()) return {};  // a job of sbatch
-    const std::string helpers = to + native_helpers_name;
-    for (const auto& [path, bytes] :
-         {std::pair(helpers + isolation::init_name, isolation::init_program),
-          {helpers + isolation::pipe_library_name, isolation::pipe_library},
-          {to + native_script_name, task_.script}}) {
+    const isolation::JobPaths paths = native_paths_in(to);
+    for (const auto& [path, bytes] : {std::pair(paths.init, isolation::init_program),
+                                      {paths.pipe_library, isolation::pipe_library},
+                                      {paths.script, task_.script}}) {
       if (auto done = base::write_file(path, bytes); !done) return done;
       ::chmod(path.c_str(), S_IRWXU);
     }

@@ -184,10 +184,9 @@ class NativeScript {
   [[noreturn]] void execute(const Variables& variables) const {
     std::vector<std::string> words = run_.task.command;
     if (words.empty() || !run_.view.has_snapshot) {
-      const std::string input = std::string(native::input_path) + '/';
       words =
           isolation::job_command({run_.task.command, run_.task.script, declared_outputs(run_.task)},
-                                 input + native_script_name, input + native_helpers_name);
+                                 native_paths_in(native::input_path));
     }
     std::vector<char*> arguments;
     for (std::string& word : words) arguments.push_back(word.data());

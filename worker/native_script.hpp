@@ -2,16 +2,19 @@
 
 #include "core/result.hpp"
 #include "isolation/native/view.hpp"
+#include "isolation/sandbox/job_defaults.hpp"
 #include "isolation/sandbox/job_sandbox.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/native_user.hpp"
 
 namespace nexa::worker {
 
-/// The name of a job file's script among the inputs of its replica.
-inline constexpr const char* native_script_name = ".nexapod-script";
-/// The start of the names of its helpers there.
-inline constexpr const char* native_helpers_name = ".nexapod-";
+/// Those of a job file's replica, in the directory of its inputs.
+inline isolation::JobPaths native_paths_in(const std::string& inputs) {
+  return {.init = inputs + "/.nexapod-init",
+          .script = inputs + "/.nexapod-script",
+          .pipe_library = inputs + "/.nexapod-pipes.so"};
+}
 
 /// One run of a native replica's script, in a view whose copies are prepared.
 struct NativeRun {

@@ -62,20 +62,18 @@ const char* watched_feature_of(const std::string& script) {
   return !script.starts_with("#!") && has_pipe(script) ? "pipes" : nullptr;
 }
 
-std::vector<std::string> job_command(const JobProgram& program, const std::string& script_path,
-                                     const std::string& helpers) {
-  std::vector<std::string> words{helpers + init_name};
+std::vector<std::string> job_command(const JobProgram& program, const JobPaths& paths) {
+  std::vector<std::string> words{paths.init};
   for (const core::JobOutput& output : program.outputs)
     words.push_back((output.compare ? '+' : '-') + output.path);
   words.emplace_back();
   if (program.script.empty()) {
     words.append_range(program.command);
   } else if (program.script.starts_with("#!")) {
-    words.push_back(script_path);
+    words.push_back(paths.script);
   } else {
-    words.insert(words.end(),
-                 {"/bin/sh", "-c", shell_launcher, script_path, helpers + pipe_library_name,
-                  has_pipe(program.script) ? "pipes" : ""});
+    words.insert(words.end(), {"/bin/sh", "-c", shell_launcher, paths.script, paths.pipe_library,
+                               has_pipe(program.script) ? "pipes" : ""});
   }
   return words;
 }

@@ -12,14 +12,11 @@ namespace nexa::isolation {
 /// The variables that every job starts with, other than PATH. An image and the job override them.
 std::vector<std::pair<std::string, std::string>> default_job_environment();
 
-/// The bytes and the file names of a job's helpers: `init/job_init.cpp` and
-/// `pipes/pipe_status.cpp`.
+/// The bytes of a job's helpers: `init/job_init.cpp` and `pipes/pipe_status.cpp`.
 extern const std::string_view init_program;
 extern const std::string_view pipe_library;
-inline constexpr const char* init_name = "init";
-inline constexpr const char* pipe_library_name = "pipes.so";
-/// Their directory in a sandbox. An image is read-only, so only /dev can take it.
-inline constexpr const char* helpers_path = "/dev/.nexapod/";
+/// In a sandbox. An image is read-only, so only /dev can take it.
+inline constexpr const char* pipe_library_path = "/dev/.nexapod-pipes.so";
 
 /// "background commands" or "pipes" if `script` has such, on which a job's helpers act, or null.
 /// They may also stand in a comment or a string.
@@ -31,10 +28,14 @@ struct JobProgram {
   const std::vector<core::JobOutput>& outputs;
 };
 
-/// The command that runs a job from a job file, given the path at which it has its script, and
-/// the start of the paths of its helpers.
-std::vector<std::string> job_command(const JobProgram& program,
-                                     const std::string& script_path = "/script",
-                                     const std::string& helpers = helpers_path);
+/// Where a job finds its script and its helpers.
+struct JobPaths {
+  std::string init;
+  std::string script;
+  std::string pipe_library;
+};
+
+/// The command that runs a job from a job file.
+std::vector<std::string> job_command(const JobProgram& program, const JobPaths& paths);
 
 }  // namespace nexa::isolation

@@ -31,6 +31,7 @@ using core::Result;
 using SteadyClock = std::chrono::steady_clock;
 
 constexpr int arguments_fd = sandbox_first_free_fd;
+constexpr int init_fd = sandbox_first_free_fd + 2;
 
 void set_variable(std::vector<std::string>& words, const std::string& name,
                   const std::string& value) {
@@ -360,6 +361,13 @@ Prepared& prepared_for_jobs() {
   return prepared;
 }
 
+/// All jobs share it, since a copy would take a twentieth of the time of an empty job.
+const base::FileDescriptor& init_file() {
+  static base::FileDescriptor file;
+  if (!file.is_open()) file = sealed_program(init_program);
+  return file;
+}
+
 }  // namespace
 
 void prepare_job_sandboxes(const std::string& cache) {
@@ -368,6 +376,7 @@ void prepare_job_sandboxes(const std::string& cache) {
   prepared.etc = CachedEtc::provide("/etc", cache);
   renew_sandbox_support();
   prepare_job_call_filter();
+  init_file();
   prepared.until = SteadyClock::now() + std::chrono::seconds(1);
 }
 
@@ -398,12 +407,17 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
   if (!arguments.is_open()) return base::system_error("create pipes for", "bwrap", errno);
   const auto filter = job_call_filter(run.network);
   if (!filter) return filter.error();
+  const base::FileDescriptor& init = init_file();
+  if (!init.is_open()) return base::system_error("create", "a program in memory", errno);
   SandboxLaunch launch{.arguments = {"--args", std::to_string(arguments_fd), "--"},
                        .readable = {},
-                       .passed = {arguments.get(), filter->get()},
+                       .passed = {arguments.get(), filter->get(), init.get()},
                        .limits = process_limits_of(run.limits),
                        .groups = groups_of_devices(run.devices)};
-  const std::vector<std::string> command = job_command({run.command, run.script, run.outputs});
+  const std::vector<std::string> command = job_command(
+      {run.command, run.script, run.outputs}, {.init = "/proc/self/fd/" + std::to_string(init_fd),
+                                               .script = "/script",
+                                               .pipe_library = pipe_library_path});
   launch.arguments.insert(launch.arguments.end(), command.begin(), command.end());
   for (const JobStage::Binding& binding : stage->bindings()) {
     launch.readable.push_back(binding.source);

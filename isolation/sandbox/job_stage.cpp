@@ -175,8 +175,8 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
   }
   constexpr std::uint64_t own_pages = 64;
   const std::uint64_t inputs = plan.inputs.size();
-  const std::uint64_t bytes = trees->copied_bytes + plan.script.size() + init_program.size() +
-                              pipe_library.size() + (own_pages + inputs) * page_bytes;
+  const std::uint64_t bytes = trees->copied_bytes + plan.script.size() + pipe_library.size() +
+                              (own_pages + inputs) * page_bytes;
   if (auto done = mount_memory(stage.folder_, bytes, own_pages + 2 * inputs + software->size());
       !done) {
     return done.error();
@@ -202,16 +202,13 @@ Result<void> JobStage::build(const StagePlan& plan, const std::vector<int>& inpu
     if (auto done = place_input(plan.inputs[i], inputs[i], target); !done) return done;
     bindings_.push_back({.source = target, .inside = "/input/" + plan.inputs[i].name});
   }
-  const std::string helpers = folder_ + "/helpers/";
-  if (::mkdir(helpers.c_str(), 0755) != 0 ||
-      !write_public_file(helpers + init_name, init_program, 0555) ||
-      !write_public_file(helpers + pipe_library_name, pipe_library, 0555))
-    return stage_forbidden("write", errno);
-  bindings_.push_back({.source = helpers, .inside = helpers_path});
   if (plan.script.empty()) return {};
   const std::string script = folder_ + "/script";
   if (!write_public_file(script, plan.script, 0555)) return stage_forbidden("write", errno);
   bindings_.push_back({.source = script, .inside = "/script"});
+  const std::string library = folder_ + "/pipes.so";
+  if (!write_public_file(library, pipe_library, 0555)) return stage_forbidden("write", errno);
+  bindings_.push_back({.source = library, .inside = pipe_library_path});
   return {};
 }
 

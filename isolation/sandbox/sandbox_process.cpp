@@ -137,6 +137,19 @@ base::FileDescriptor memory_file(core::Bytes bytes) {
   return file;
 }
 
+base::FileDescriptor sealed_program(std::string_view bytes) {
+  constexpr unsigned flags = MFD_CLOEXEC | MFD_ALLOW_SEALING;
+  constexpr unsigned executable = 0x10;  // MFD_EXEC of Linux 6.3
+  int created = ::memfd_create("nexa-init", flags | executable);
+  if (created < 0 && errno == EINVAL) created = ::memfd_create("nexa-init", flags);
+  base::FileDescriptor file = high(created);
+  if (!file.is_open() || !base::write_all(file.get(), bytes) ||
+      ::fcntl(file.get(), F_ADD_SEALS, F_SEAL_WRITE | F_SEAL_GROW | F_SEAL_SHRINK) != 0)
+    return base::FileDescriptor();
+  // Linux may refuse to run a file that is open for writing.
+  return high(::open(("/proc/self/fd/" + std::to_string(file.get())).c_str(), O_RDONLY));
+}
+
 bool SandboxChannel::open_pipe() {
   std::array<int, 2> ends{-1, -1};
   return ::pipe2(ends.data(), O_CLOEXEC) == 0 && keep(ends[0], ends[1]);

@@ -56,6 +56,8 @@ core::Error sandbox_unsupported(std::string message, std::string hint);
 /// An open file in memory that holds these bytes, at its beginning; not open if it cannot be made.
 /// It is out of the way of the descriptors that a sandbox gets.
 base::FileDescriptor memory_file(core::Bytes bytes);
+/// The same for a program, whose bytes nobody can change.
+base::FileDescriptor sealed_program(std::string_view bytes);
 
 /// A pipe or a pair of sockets between this process and a sandbox.
 struct SandboxChannel {

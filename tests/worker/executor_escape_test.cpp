@@ -74,8 +74,7 @@ TEST_P(Escape, NothingCanBeWrittenOutside) {
                   .path = input,
                   .sha256 = base::sha256_file(input).value(),
                   .executable = false}};
-  // The first process of the sandbox is the job's own.
-  EXPECT_EQ(said(task), "/proc/1/oom_score_adj\nend\n");
+  EXPECT_EQ(said(task), "end\n");
   EXPECT_EQ(base::testing::bytes_of(input), "input\n");
 }
 
@@ -91,6 +90,12 @@ TEST_P(Escape, KeysAndResultsOfOthersAreOutOfReach) {
                                       other.folder +
                                       "/task.json /etc/shadow /home /var/log /var/lib/dpkg"}};
   EXPECT_EQ(said(task), "end\n");
+}
+
+TEST_P(Escape, TheProgramThatJobsShareIsOutOfReach) {
+  EXPECT_EQ(said(runner_.task("#!/bin/sh\nchmod 755 /proc/1/exe 2>&- && echo changed\n"
+                              "ls -l /proc/$$/fd | grep memfd; echo end")),
+            "end\n");
 }
 
 TEST_P(Escape, AForkBombIsStopped) {
@@ -221,7 +226,7 @@ TEST_P(Escape, ThereAreNoRightsAndNoNewOnes) {
       "for flag in (0x10000000, 0x20000, 0x20000000, 0x40000000): attempt('unshare', flag)\n"
       "attempt('setuid', 0)\n"
       "attempt('sethostname', b'x', 1)\n"
-      "attempt('setns', os.open('/proc/1/ns/mnt', os.O_RDONLY), 0)\n"
+      "attempt('setns', os.open('/proc/self/ns/mnt', os.O_RDONLY), 0)\n"
       "os.system('cp /bin/sh sh; chmod 6755 sh; ./sh -c id -u')\n"
       "for line in open('/proc/self/status'):\n"
       "  if line.startswith(('CapEff', 'CapBnd', 'NoNewPrivs', 'Seccomp:')): "

@@ -19,6 +19,7 @@
 #include <optional>
 #include <span>
 
+#include "base/os/portable.hpp"
 #include "isolation/sandbox/init/remaining_work.hpp"
 #include "isolation/sandbox/pipes/background_command.hpp"
 
@@ -124,6 +125,10 @@ int run(std::span<char*> words) {
   sigset_t before;
   ::sigfillset(&all);
   ::sigprocmask(SIG_BLOCK, &all, &before);  // NOLINT(concurrency-mt-unsafe)
+  // Other jobs run this program from the same file, which this one must not reach.
+  base::close_from(STDERR_FILENO + 1);
+  ::prctl(PR_SET_DUMPABLE, 0);
+  ::prctl(PR_SET_NAME, "nexa-init");
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t command = ::fork();
   if (command == 0) become(&end[1], before);
