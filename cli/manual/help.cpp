@@ -34,7 +34,7 @@ class RootFormatter final : public CLI::Formatter {
                         CLI::AppFormatMode /*mode*/) const override {
     std::string text = root->get_description() +
                        "\nUsage: nexa [OPTIONS] COMMAND, or for details 'nexa help COMMAND' and "
-                       "'nexa help options'\n";
+                       "'nexa help options'";
     for (const Audience& audience : audiences()) {
       text += fmt::format("\n{}:\n", audience.heading);
       for (const char* name : audience.commands) {
