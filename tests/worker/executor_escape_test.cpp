@@ -279,7 +279,7 @@ TEST_P(Escape, NoDescriptorIsInherited) {
   ASSERT_GE(open_file, 0);
   // The shell itself has its script open.
   const std::string text = said(
-      "for p in 1 $$; do for f in /proc/$p/fd/*; do readlink $f; done; done | sort -u |\n"
+      "for p in 1 $$; do for f in /proc/$p/fd/*; do readlink $f || true; done; done | sort -u |\n"
       "  grep -v ^/script | sed 's/[0-9]*//g'");
   ::close(open_file);
   EXPECT_EQ(text, "/dev/null\npipe:[]\npipe:[]\n");
