@@ -6,7 +6,8 @@ import re
 import common
 from common import CommandTest
 
-COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc", "policy check",
+COMMANDS = ["", "rehearse",
+            "sim", "sim run", "replay", "policy", "policy list", "policy doc", "policy check",
             "policy new", "sim external", "result", "result compare", "result comparators",
             "result ensemble", "node", "node profile", "node show", "attest", "attest verify",
             "attest sign", "attest archive", "key", "key new", "key show", "key add",
