@@ -74,8 +74,9 @@ class Scripts(RunTest):
             self.assertGreater(min(len(first), len(last)), 500_000)
 
     @unittest.skipUnless(Path("/bin/sh").resolve().name == "dash", "/bin/sh is not dash")
-    def test_scripts_for_dash_keep_their_results(self):
-        script = r"echo 'a\tb' > out; echo -n $0 >> out; yes | head -1 >> out"
+    def test_scripts_for_dash_keep_their_results_or_fail(self):
+        self.assertIn("use printf, echo -e", self.failure(r"echo 'a\tb' > out")["message"])
+        script = r"echo -e 'a\tb' > out; echo -n $0 >> out; yes | head -1 >> out"
         self.assertEqual(self.output(script), "a\tb\n/scripty\n")
         self.assertEqual(self.failure("x=$(false; echo late); echo $x > out")["how"], "exit_status")
 
