@@ -80,7 +80,7 @@ class Pipes(ScriptTest):
         self.assertEqual((out / "out").read_text(), "/start /input/start.sh\n")
 
     def test_a_trap_interrupts_the_wait_for_a_pipe(self):
-        script = ("trap 'echo trapped > out; exit 0' USR1; sleep 999 | cat &\n"
+        script = ("trap 'echo trapped > out; kill %1; exit 0' USR1; sleep 999 | cat &\n"
                   "while sleep 0.2; do kill -USR1 $$ || break; done & wait")
         self.assertEqual((self.result(script) / "out").read_text(), "trapped\n")
 
