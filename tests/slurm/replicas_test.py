@@ -242,7 +242,12 @@ class Outcomes(ReplicasTest):
 
     def test_who_flips_a_bit_now_and_then_is_found_each_time(self):
         self.let_nodes_behave(n4={"as": "flips", "probability": 0.5})
+        self.drain("n[5-6]")  # so that no arbiter gets n4 drained while jobs still need it
         jobs = [self.submit(job(tier="consumer_gpu")) for _ in range(4)]
+        for number in jobs:
+            wait_until(lambda: any(one["node"] == "n4" and one.get("ended") for one in
+                                   self.document("job", "show", number)["replicas"]))
+        self.slurm("scontrol", "update", "nodename=n[5-6]", "state=resume")
         for number in jobs:
             verdict, replicas = self.verdict(number)
             self.assertEqual(verdict["digest"], replicas["n3"]["digest"])
