@@ -107,6 +107,20 @@ Result<void> keep_cluster(const std::string& state, const KeptCluster& cluster) 
   return base::write_file(kept_cluster_of(state), cluster.text);
 }
 
+/// A new state directory may hold the cluster file that is to be used.
+bool has_other_use(const std::string& state, bool uses_kept_cluster) {
+  const auto is_other = [&](const fs::path& path) {
+    return path.filename() != "lost+found" &&
+           !(uses_kept_cluster &&
+             (path.filename() == "cluster.yaml" || path.filename() == "catalog.yaml"));
+  };
+  std::error_code ignored;
+  // The lock is the first file that a command makes there.
+  return std::ranges::any_of(fs::directory_iterator(state, ignored), is_other) &&
+         !fs::exists(state + "/facts.jsonl", ignored) &&
+         !fs::exists(protocol::joining_lock_of(state), ignored);
+}
+
 core::Error state_in_use(const std::string& state, const char* how) {
   return make_error(ErrorCode::conflict, "another command is using '" + state + "' " + how,
                     "wait for it to finish, or specify another directory with --state");
@@ -213,10 +227,7 @@ Result<PrivateDaemon> PrivateDaemon::join(const PrivateDaemonOptions& options) {
     error.hint = "specify a writable directory with --state";
     return error;
   }
-  // The lock is the first file that a command makes there.
-  if (!fs::is_empty(daemon.state_, failure) &&
-      !fs::exists(daemon.state_ + "/facts.jsonl", failure) &&
-      !fs::exists(protocol::joining_lock_of(daemon.state_), failure)) {
+  if (has_other_use(daemon.state_, options.cluster.empty())) {
     return make_error(ErrorCode::invalid_argument,
                       "'" + state + "' is not empty, and is no state directory",
                       "specify a new directory with --state");
