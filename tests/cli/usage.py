@@ -6,8 +6,7 @@ import re
 import common
 from common import CommandTest
 
-COMMANDS = ["", "rehearse",
-            "sim", "sim run", "replay", "policy", "policy list", "policy doc", "policy check",
+COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc", "policy check",
             "policy new", "sim external", "result", "result compare", "result comparators",
             "result ensemble", "node", "node profile", "node show", "attest", "attest verify",
             "attest sign", "attest archive", "key", "key new", "key show", "key add",
@@ -20,7 +19,7 @@ COMMANDS = ["", "rehearse",
             "agent", "agent join", "agent run", "agent set", "agent status", "agent pause",
             "agent resume", "node revoke", "node withdraw", "dashboard",
             "job list", "job submit", "job cancel", "job explain", "check", "sim checks",
-            "wait", "job wait"]
+            "wait", "job wait", "rehearse"]
 
 
 class Help(CommandTest):
@@ -47,7 +46,7 @@ class Help(CommandTest):
         self.assertRegex(self.succeeds("help", "site-options"), r"--rewrite RULE .* Change jobs")
 
     def test_the_commands_are_grouped_by_audience(self):
-        title, *groups = self.succeeds("--help").split("\n\nFor ")
+        title, *groups = self.succeeds("--help").split("\nFor ")
         self.assertIn("verify", title)
         found = {group.split(":")[0]: re.findall(r"(?m)^  (\w+)  ", group) for group in groups}
         self.assertIn("submit", found["researchers"])
